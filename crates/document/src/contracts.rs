@@ -233,6 +233,7 @@ impl Lower {
             per_count: per.count,
             queues: self.texts(&format!("{at}.queues"), &node.queues),
             wrap_up_codes: self.texts(&format!("{at}.wrap_up_codes"), &node.wrap_up_codes),
+            languages: self.texts(&format!("{at}.languages"), &node.languages),
             activities: if node.counts.is_empty() { measure.activities() } else { activities },
             simultaneous: self.choice(
                 at,

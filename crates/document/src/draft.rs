@@ -81,6 +81,7 @@ fn around(
         wrap_up_codes: Vec::new(),
         campaigns: Vec::new(),
         webhooks: Vec::new(),
+        interpreter_lines: Vec::new(),
         approvals: Vec::new(),
         exam: None,
         trial: None,

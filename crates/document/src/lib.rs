@@ -58,6 +58,7 @@ pub fn reference() -> impl Iterator<Item = &'static Part> {
         .chain(schema::quality::PARTS)
         .chain(schema::campaign::PARTS)
         .chain(schema::WEBHOOK_PARTS)
+        .chain(schema::interpreter::PARTS)
         .chain(schema::script::PARTS)
         .chain(schema::PARTY_PARTS)
         .chain(schema::FLOW_PARTS)

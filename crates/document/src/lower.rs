@@ -5,6 +5,7 @@
 
 mod agents;
 mod files;
+mod interpreters;
 mod oversight;
 mod quality;
 mod rostering;
@@ -339,6 +340,11 @@ impl Lower {
             invoicing,
             campaigns: unplaced(self.all(&format!("{at}.campaigns"), &node.campaigns, Self::campaign)),
             webhooks: unplaced(self.all(&format!("{at}.webhooks"), &node.webhooks, Self::webhook)),
+            interpreter_lines: unplaced(self.all(
+                &format!("{at}.interpreter_lines"),
+                &node.interpreter_lines,
+                Self::interpreter_line,
+            )),
             wrap_up_codes: unplaced(self.all(
                 &format!("{at}.wrap_up_codes"),
                 &node.wrap_up_codes,

@@ -3,6 +3,7 @@
 mod campaign;
 mod contract;
 mod inbox;
+mod interpreter;
 mod oversight;
 mod parties;
 mod quality;
@@ -257,6 +258,7 @@ fn company(it: &Company) -> Map {
         .parts("wrap_up_codes", codes)
         .parts("campaigns", it.campaigns.iter().map(campaign::campaign))
         .parts("webhooks", it.webhooks.iter().map(webhook))
+        .parts("interpreter_lines", it.interpreter_lines.iter().map(interpreter::line))
 }
 
 fn webhook(it: &Webhook) -> Map {

@@ -4,6 +4,7 @@ pub(super) mod campaign;
 mod contract;
 mod flow;
 pub(super) mod inbox;
+pub(super) mod interpreter;
 mod oversight;
 mod parties;
 pub(super) mod quality;
@@ -315,6 +316,8 @@ parts! {
         campaigns: Vec<Spanned<campaign::Campaign>> = NOTHING, "list, at most 200";
         /// The endpoints to which its events are sent.
         webhooks: Vec<Spanned<Webhook>> = NOTHING, "list, at most 10";
+        /// The interpreting services that its agents can bring into a call.
+        interpreter_lines: Vec<Spanned<interpreter::InterpreterLine>> = NOTHING, "list, at most 10";
         /// What agents say and ask, shown while they serve its contacts.
         scripts: Vec<Spanned<Script>> = NOTHING, "list";
         /// Where its customers write: web chat, mailboxes, messengers, SMS.

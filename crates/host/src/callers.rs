@@ -216,6 +216,7 @@ const TABLE: &[(&str, &[Row])] = &[
         (&[Gateway], &["TransferCall", "ConsultCall", "JoinCall", "HandOverCall", "ResumeCall", "RecordCall", "ListenToCall", "TakeOverCall"]),
         (&[Gateway], &["PlaceCall", "ListCallQueues"]),
         (&[Gateway], &["GetCall", "WatchCall", "AnswerCall", "MuteCall", "HoldCall", "RetrieveCall", "SendDtmf", "HangUpCall", "SwapCall"]),
+        (&[Gateway], &["CallInterpreter"]),
         (&[Gateway], &["LeaveMessage"]),
         (&[Gateway], &["StopListening", "GetListening"]),
     ]),

@@ -203,7 +203,13 @@ async fn the_personal_fields_of_facts_are_sealed_on_the_wire_and_open_unchanged(
             language: String::new(),
             failure: String::new(),
         },
-        ContactFact::OutsideCalled { contact_id, company_id: aurora(), leg_id: id("leg_b"), number },
+        ContactFact::OutsideCalled {
+            contact_id,
+            company_id: aurora(),
+            leg_id: id("leg_b"),
+            number,
+            interpreter: None,
+        },
     ];
     let mut outcome = samples::record(NOON.0, 0, facts.clone());
     outcome.facts.iter_mut().for_each(|it| keys.seal_fact(Some(&aurora()), it));

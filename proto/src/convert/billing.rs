@@ -11,13 +11,13 @@ use super::{DecodeError, Field};
 use crate::billing::v1 as wire;
 
 facts! {
-    BillingFact as billing_fact, body Billing, schema version 13 by version_of;
+    BillingFact as billing_fact, body Billing, schema version 14 by version_of;
     UsageRated {
         item_id, company_id, contract_id, contract_version, unit, contact_id, agent_id, session_id, measured_ms,
         billed_ms, outage_ms, sliced, price, price_per_ms, causes | occurred_at as occurred_at_ms
     }
     WorkMeasured {
-        item_id, company_id, contact_id, agent_id, session_id, queue_id, wrap_up_code, spans, causes, channel, sliced
+        item_id, company_id, contact_id, agent_id, session_id, queue_id, wrap_up_code, spans, causes, channel, sliced, language
         | began_at as began_at_ms, ended_at as ended_at_ms
     }
     MessageCounted {
@@ -67,8 +67,10 @@ facts! {
 /// Version 11: leads are reached by linked calls. A reader before it would charge those as attempts.
 /// Version 12: parties have Russian details, and acts are stored. A reader before it would drop the details from credit notes.
 /// Version 13: callers talk to voice bots. A reader before it does not know that activity.
+/// Version 14: interpreters join calls. A reader before it does not know that activity.
 fn version_of(fact: &BillingFact) -> u32 {
     match fact {
+        BillingFact::WorkMeasured { language, .. } if !language.is_empty() => 14,
         BillingFact::WorkMeasured { spans, .. } if spans.iter().any(|it| it.activity == Activity::Bot) => 13,
         BillingFact::DocumentFileStored { part, .. } if part.format == FileFormat::Act => 12,
         BillingFact::InvoiceIssued { document: Some(it), .. }

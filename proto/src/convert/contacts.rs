@@ -2,7 +2,7 @@
 
 use trunkline_model::facts::{
     AbandonCause, About, AnsweredBy, AttemptMode, AttemptOutcome, BotOutcome, CallFailure, CompletionResult,
-    ContactFact, FlowOutReason, LegQuality, MessageAuthor, OfferFailure, SipDialog,
+    ContactFact, FlowOutReason, Interpreter, LegQuality, MessageAuthor, OfferFailure, SipDialog,
 };
 use trunkline_model::vocabulary::{ContactEndCause, MonitorMode, Owner, Party, RecordingEnd};
 
@@ -11,7 +11,7 @@ use super::{DecodeError, Field};
 use crate::contacts::v1 as wire;
 
 facts! {
-    ContactFact as contact_fact, body Contacts, schema version 17 by version_of;
+    ContactFact as contact_fact, body Contacts, schema version 18 by version_of;
     ContactArrived { contact_id, company_id, caller, dialled, node_id, sip_call_id, flow_id, directory_revision, forwarded_by }
     ContactDescribed { contact_id, about }
     ContactThreadAssigned { contact_id, thread_id, inbox_id, message_number }
@@ -62,10 +62,10 @@ facts! {
     FlowStepTaken { contact_id, company_id, flow_id, step, outcome, digits, language, failure }
     BotStarted { contact_id, company_id, flow_id, step, queue_id, priority, caller_digest }
     BotEnded { contact_id, outcome, talked_ms, failure }
-    OutsideCalled { contact_id, company_id, leg_id, number }
+    OutsideCalled { contact_id, company_id, leg_id, number, interpreter }
     OutsideConnected { contact_id, company_id, queue_id, visit, leg_id, rang_ms, dialog }
     OutsideFailed { contact_id, leg_id, reason, rang_ms }
-    OutsideDisconnected { contact_id, company_id, queue_id, visit, leg_id, talked_ms, by }
+    OutsideDisconnected { contact_id, company_id, queue_id, visit, leg_id, talked_ms, by, interpreter, interpreted_ms }
     CallbackPromised {
         contact_id, company_id, queue_id, visit, number, time_zone, terms, owner
         ; due_at as due_at_ms
@@ -111,8 +111,11 @@ facts! {
 /// Version 15: contacts work on cases. A reader before it does not know that fact.
 /// Version 16: digital contacts are rated. A reader before it does not know those facts.
 /// Version 17: callers talk to voice bots. A reader before it does not know those facts.
+/// Version 18: agents call interpreters. A reader before it would bill their time as that of any external number.
 fn version_of(fact: &ContactFact) -> u32 {
     match fact {
+        ContactFact::OutsideCalled { interpreter: Some(_), .. }
+        | ContactFact::OutsideDisconnected { interpreter: Some(_), .. } => 18,
         ContactFact::BotStarted { .. } | ContactFact::BotEnded { .. } => 17,
         ContactFact::RatingRequested { .. } | ContactFact::RatingGiven { .. } => 16,
         ContactFact::CaseWorkBegun { .. } => 15,
@@ -224,6 +227,8 @@ message!(SipDialog {
 
 // Written under every version: an older reader ignores it and merely takes no calls over.
 optional_boxed!(SipDialog);
+message!(Interpreter { line_id, language, passed_on });
+optional_boxed!(Interpreter);
 
 values!(MessageAuthor as crate::common::v1::MessageAuthor [Customer, Agent, Bot]);
 values!(CompletionResult as crate::common::v1::CompletionResult [Unanswered, NoAnswerNeeded, Spam]);

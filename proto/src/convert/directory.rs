@@ -14,7 +14,9 @@ use trunkline_model::facts::{
     OpeningSpan, Operator, Person, Prompt, Queue, Rewrite, Role, Script, Site, SiteShare, Skill, Team, Trunk,
     WrapUpCode, WrapUpMode,
 };
-use trunkline_model::facts::{Bitrix24, Bitrix24User, CallButton, SavedView, Webhook};
+use trunkline_model::facts::{
+    Bitrix24, Bitrix24User, CallButton, InterpreterLanguage, InterpreterLine, SavedView, Webhook,
+};
 use trunkline_model::vocabulary::{
     AlertKind, Announcement, ChannelRule, CountedWhen, Millis, RecordingRule, ServiceLevel, Share, Term,
     TermMetric, TermPeriod, Treatment,
@@ -25,7 +27,7 @@ use super::{DecodeError, Field};
 use crate::directory::v1 as wire;
 
 facts! {
-    DirectoryFact as directory_fact, body Directory, schema version 35 by version_of;
+    DirectoryFact as directory_fact, body Directory, schema version 36 by version_of;
     RevisionApplied { revision, author, source_sha256 | effective_at as effective_at_ms }
     DefinitionRetired { kind, key }
     RevisionWithdrawn { | effective_at as effective_at_ms }
@@ -144,10 +146,15 @@ message!(Company {
     trial,
     campaigns,
     webhooks,
+    interpreter_lines,
     wrap_up_codes
 });
 message!(Webhook { webhook_id, name, url, events, personal_data, bitrix24 });
 repeated!(Webhook);
+message!(InterpreterLine { line_id, name, number, trunk_id, digits, languages, passed_on });
+repeated!(InterpreterLine);
+message!(InterpreterLanguage { language, digits });
+repeated!(InterpreterLanguage);
 message!(Bitrix24 { default_user_number, users, creates_leads });
 message!(Bitrix24User { agent_id, user_number });
 repeated!(Bitrix24User);

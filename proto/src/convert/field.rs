@@ -4,10 +4,10 @@ use trunkline_model::vocabulary::{
     AbsenceId, AdjustmentId, AgentId, ArticleId, AttemptId, CalendarId, CalibrationId, CallerDigest,
     CampaignId, CannedReplyId, Cell, CommandId, CompanyId, ContactId, ContestId, ContractId, Currency,
     CustomerId, DefectId, DeviceId, DisputeId, Epoch, EvaluationId, EventId, ExamId, FlowId, FormId, InboxId,
-    InvoiceId, ItemId, LeadId, LegId, ListId, MessageId, Millis, Money, NodeId, OfferId, OperatorId,
-    PhoneNumber, Position, ProposalId, QueueId, RuleSetId, ScorecardId, ScriptId, SellerId, SessionId,
-    SiteId, SkillId, StaffGroupId, SwapId, TeamId, ThreadId, Timestamp, TrialId, TrunkId, ViewId, WebhookId,
-    WorkRuleId,
+    InterpreterLineId, InvoiceId, ItemId, LeadId, LegId, ListId, MessageId, Millis, Money, NodeId, OfferId,
+    OperatorId, PhoneNumber, Position, ProposalId, QueueId, RuleSetId, ScorecardId, ScriptId, SellerId,
+    SessionId, SiteId, SkillId, StaffGroupId, SwapId, TeamId, ThreadId, Timestamp, TrialId, TrunkId, ViewId,
+    WebhookId, WorkRuleId,
 };
 
 use super::DecodeError;
@@ -93,7 +93,8 @@ ids!(
     SkillId,
     TeamId,
     TrunkId,
-    WebhookId
+    WebhookId,
+    InterpreterLineId
 );
 ids!(AdjustmentId, ArticleId, CustomerId, MessageId, ThreadId);
 ids!(

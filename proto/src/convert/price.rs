@@ -29,6 +29,7 @@ message!(Price {
     per_count,
     queues,
     wrap_up_codes,
+    languages,
     activities,
     simultaneous,
     steps,
@@ -70,10 +71,10 @@ repeated!(Credit);
 
 values!(Measure as wire::Measure [
     ContactTime, TeamTime, AutomatedTime, Contacts, Results, Messages, Passed, AgentMessages, CustomerMessages,
-    BotMessages, Conversations, OverflowCalls, Attempts, Leads, Reached, LeadResults, BotTime
+    BotMessages, Conversations, OverflowCalls, Attempts, Leads, Reached, LeadResults, BotTime, InterpreterTime
 ]);
 values!(Activity as common::Activity [
-    Ring, Talk, Hold, Consultation, WrapUp, Outside, Automated, Lost, Idle, Paused, Overflow, StandBy, Bot
+    Ring, Talk, Hold, Consultation, WrapUp, Outside, Automated, Lost, Idle, Paused, Overflow, StandBy, Bot, Interpreter
 ]);
 since_ever!(Simultaneous as wire::Simultaneous: Shared, Each);
 since_ever!(PricedPer as wire::PricedPer: Contact, Segment);

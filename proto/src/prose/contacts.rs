@@ -125,6 +125,9 @@ pub(super) fn contact(fact: &Fact) -> String {
             let failure = if failure.is_empty() { String::new() } else { format!(" ({failure})") };
             format!("left the bot after {}: {}{failure}", seconds(*talked_ms), words(outcome.as_str()))
         }
+        Fact::OutsideCalled { interpreter: Some(it), .. } => {
+            format!("an interpreter for {} is called", it.language)
+        }
         Fact::OutsideCalled { number, .. } => format!("{number} is called"),
         Fact::OutsideConnected { queue_id, rang_ms, .. } => {
             format!("connected with an external number from {}, rang {}", short(queue_id), seconds(*rang_ms))
@@ -135,6 +138,10 @@ pub(super) fn contact(fact: &Fact) -> String {
                 seconds(*rang_ms),
                 words(reason.as_str())
             )
+        }
+        Fact::OutsideDisconnected { interpreter: Some(it), interpreted_ms, by, .. } => {
+            let (by, time) = (side(*by), seconds(*interpreted_ms));
+            format!("disconnected from the interpreter for {} by {by}, interpreted {time}", it.language)
         }
         Fact::OutsideDisconnected { talked_ms, by, .. } => {
             format!("disconnected from an external number by {}, talked {}", side(*by), seconds(*talked_ms))

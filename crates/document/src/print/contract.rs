@@ -94,6 +94,7 @@ fn price(it: &Price) -> Map {
         .optional("price", amount)
         .texts("queues", &it.queues)
         .texts("wrap_up_codes", &it.wrap_up_codes)
+        .texts("languages", &it.languages)
         .texts("counts", it.activities.iter().filter(|_| !usual).map(|it| it.as_str()))
         .when("simultaneous", it.simultaneous == Simultaneous::Each, "each")
         .span("first_increment", it.steps.first_ms, it.steps.next_ms.0)

@@ -53,18 +53,20 @@ parts! {
         /// Its name in the contract, as on the invoice.
         name: Text = NEEDED, "text";
         /// What is counted: the time that agents spent on contacts; the time of the agents with this `team_company`; the time of
-        /// callers with menus and announcements, or with voice bots; contacts; contacts with certain wrap-up codes; digital contacts; costs that the
+        /// callers with menus and announcements, voice bots or interpreters; contacts; contacts with certain wrap-up codes; digital contacts; costs that the
         /// operator records; messages of agents, of customers or of bots; threads in which an agent replied.
-        measure: Text = NEEDED, "`contact_time`, `team_time`, `automated_time`, `bot_time`, `contacts`, `results`, `messages`, `overflow_calls`, `passed_costs`, `agent_messages`, `customer_messages`, `bot_messages`, `conversations`, `attempts`, `leads`, `reached` or `lead_results`";
+        measure: Text = NEEDED, "`contact_time`, `team_time`, `automated_time`, `bot_time`, `interpreter_time`, `contacts`, `results`, `messages`, `overflow_calls`, `passed_costs`, `agent_messages`, `customer_messages`, `bot_messages`, `conversations`, `attempts`, `leads`, `reached` or `lead_results`";
         /// The price. Of time per minute or hour; else for each, or for a package of several. Not for passed costs.
         price: Option<Text> = NOTHING, "`0.48 EUR per minute`, `18.00 EUR each` or `5.00 EUR per 100`";
         /// Only contacts of these queues.
         queues: Vec<Text> = NOTHING, "list of `que_…`";
         /// Only contacts with one of these wrap-up codes. Needed for `results`.
         wrap_up_codes: Vec<Text> = NOTHING, "list of text";
+        /// Only interpreters of these languages. Without it, those of the languages that no other price names.
+        languages: Vec<Text> = NOTHING, "list, as `es`";
         /// Which seconds count. Without it, of contacts talk, hold, consultation and wrap-up; of teams all signed-in time.
         /// An outage never counts, also if `lost` is named.
-        counts: Vec<Text> = NOTHING, "list of `ring`, `talk`, `hold`, `consultation`, `wrap_up`, `outside`, `overflow`, `automated`, `lost`, `idle`, `paused`, `stand_by`, `bot`";
+        counts: Vec<Text> = NOTHING, "list of `ring`, `talk`, `hold`, `consultation`, `wrap_up`, `outside`, `overflow`, `automated`, `lost`, `idle`, `paused`, `stand_by`, `bot`, `interpreter`";
         /// What an agent's second costs that was for several contacts: it is divided among them, or charged to each.
         simultaneous: Option<Text> = "shared", "`shared` or `each`";
         /// The least that is charged for one contact or session. Without it, one `increment`.

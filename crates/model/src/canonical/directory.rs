@@ -6,7 +6,7 @@ use crate::facts::*;
 use crate::vocabulary::*;
 
 crate::canonical! {
-    checksum 722279
+    checksum 888205
     records {
         AdherenceRules { tolerance_ms, target_basis_points, outside_counted, break_reasons, training_reasons }
         Ageing { every_ms, by, most }
@@ -56,7 +56,9 @@ crate::canonical! {
         Company {
             company_id, name, cell, service_level_threshold_ms, share, lending, evaluation_forms, contact_reasons, terms,
             personal_day_count, contact_day_count, speech, recording_day_count, recordings_held, test, invoicing, wrap_up_codes,
-            campaigns, webhooks, approvals, exam, trial
+            campaigns, webhooks, approvals, exam, trial; interpreter_lines
+        } + {
+            "interpreter_lines": Some(interpreter_lines).filter(|it| !it.is_empty())
         }
         Contract {
             contract_id, company_id, version, effective_at, currency, unit, price, price_per_ms, first_increment_ms, increment_ms,
@@ -131,7 +133,9 @@ crate::canonical! {
         Price {
             name, measure, price, per_ms, per_count, queues, wrap_up_codes, activities, simultaneous, steps, after_ms,
             length_ms_max, short_ms, short_count_max, free_ms, free_count, bands, band_rule, bands_count_free, boundary,
-            passed_basis_points
+            passed_basis_points; languages
+        } + {
+            "languages": Some(languages).filter(|it| !it.is_empty())
         }
         Prompt { name, music, audio; title, text, language, voice } + {
             "title": (!title.is_empty()).then_some(title), "text": (!text.is_empty()).then_some(text),
@@ -208,6 +212,8 @@ crate::canonical! {
         }
         VoicemailTerms { prompt, length_ms_max }
         WebChatInbox { origins, identity_required, title, greeting, color, offline_inbox_id }
+        InterpreterLanguage { language, digits }
+        InterpreterLine { line_id, name, number, trunk_id, digits, languages, passed_on }
         Webhook { webhook_id, name, url, events, personal_data, bitrix24 }
         WhatsAppInbox { phone_number_id, api_url, templates; business_account_id } + {
             "business_account_id": (!business_account_id.is_empty()).then_some(business_account_id)
@@ -223,7 +229,7 @@ crate::canonical! {
         WrapUpCode { code, meaning }
     }
     choices {
-        Activity { Ring, Talk, Hold, Consultation, WrapUp, Outside, Automated, Lost, Idle, Paused, Overflow, StandBy, Bot }
+        Activity { Ring, Talk, Hold, Consultation, WrapUp, Outside, Automated, Lost, Idle, Paused, Overflow, StandBy, Bot, Interpreter }
         AlertKind { LongWait, QueueStopped, InboxFailing, ServiceLevel, CertificationsEnding, Unreachable, LongBreak }
         AnswerKind { Yes, No, Scale, Choice }
         ApprovalScope { Scripts, Hours, WrapUpCodes, Forms, Approvals, Articles }
@@ -269,7 +275,8 @@ crate::canonical! {
         LimitedEvent { Attempts, Conversations, Messages, Refusals }
         Measure {
             ContactTime, TeamTime, AutomatedTime, Contacts, Results, Messages, Passed, AgentMessages, CustomerMessages,
-            BotMessages, Conversations, OverflowCalls, Attempts, Leads, Reached, LeadResults, BotTime
+            BotMessages, Conversations, OverflowCalls, Attempts, Leads, Reached, LeadResults, BotTime,
+            InterpreterTime
         }
         MinimumPeriod { Month, Quarter }
         NumberOf { Caller, Dialled, Digits }

@@ -14,7 +14,7 @@ macro_rules! as_written {
 as_written! {
     AgentId, CalendarId, CampaignId, CannedReplyId, CommandId, CompanyId, ContactId, ContractId, DeviceId, EventId, ExamId,
     FlowId, FormId, InboxId, ItemId, NodeId, OfferId, OperatorId, ProposalId, QueueId, RuleSetId, ScorecardId, ScriptId, SellerId,
-    SessionId, SiteId, SkillId, StaffGroupId, TeamId, TrialId, TrunkId, ViewId, WebhookId, WorkRuleId, Currency, Key, SkillLevel,
+    SessionId, SiteId, SkillId, StaffGroupId, TeamId, TrialId, TrunkId, ViewId, WebhookId, InterpreterLineId, WorkRuleId, Currency, Key, SkillLevel,
     Condition, Clause
 }
 

@@ -77,6 +77,8 @@ facts! {
             channel: Channel,
             /// As in [`BillingFact::UsageRated`].
             sliced: bool,
+            /// The language of an interpreter's time; empty for other work.
+            language: String,
         },
         /// A message was counted for a company whose tariff has a price for it.
         MessageCounted {

@@ -4,11 +4,13 @@ mod attempt;
 mod bot;
 mod causes;
 mod completion;
+mod interpreter;
 
 pub use self::attempt::*;
 pub use self::bot::*;
 pub use self::causes::*;
 pub use self::completion::*;
+pub use self::interpreter::*;
 use super::{DeliveryStatus, LogFact, SipDialog};
 use crate::vocabulary::{
     AgentId, AttemptId, CalendarId, CallbackTerms, CallerDigest, CampaignId, Channel, Clause, CompanyId,
@@ -284,7 +286,14 @@ facts! {
             failure: String,
         },
         /// An external number is called for the contact, which has left its queue.
-        OutsideCalled { contact_id: ContactId, company_id: CompanyId, leg_id: LegId, number: PhoneNumber },
+        OutsideCalled {
+            contact_id: ContactId,
+            company_id: CompanyId,
+            leg_id: LegId,
+            number: PhoneNumber,
+            /// Present when the number is an interpreter line.
+            interpreter: Option<Box<Interpreter>>,
+        },
         OutsideConnected {
             contact_id: ContactId,
             company_id: CompanyId,
@@ -307,6 +316,9 @@ facts! {
             leg_id: LegId,
             talked_ms: Millis,
             by: Party,
+            interpreter: Option<Box<Interpreter>>,
+            /// The last part of `talked_ms`, in which the interpreter was in conference with the caller.
+            interpreted_ms: Millis,
         },
         /// The caller asked for a callback, and may hang up without losing the place in the queue.
         CallbackPromised {

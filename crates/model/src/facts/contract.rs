@@ -124,6 +124,8 @@ pub struct Price {
     pub queues: Vec<QueueId>,
     /// Only contacts with one of these wrap-up codes; all when empty.
     pub wrap_up_codes: Vec<String>,
+    /// Only interpreters of these languages. When empty, those of the languages that no other price names.
+    pub languages: Vec<String>,
     /// The activities whose time is charged.
     pub activities: Vec<Activity>,
     /// Whether time on concurrent contacts is charged to each in full, or divided among them.
@@ -185,11 +187,13 @@ pub enum Measure {
     LeadResults,
     /// The time that callers talked to voice bots.
     BotTime,
+    /// The time in which interpreters were in conference with callers.
+    InterpreterTime,
 }
 
 impl Measure {
     /// Every measure, in declaration order.
-    pub const ALL: [Measure; 17] = [
+    pub const ALL: [Measure; 18] = [
         Self::ContactTime,
         Self::TeamTime,
         Self::AutomatedTime,
@@ -207,6 +211,7 @@ impl Measure {
         Self::Reached,
         Self::LeadResults,
         Self::BotTime,
+        Self::InterpreterTime,
     ];
 
     pub const fn as_str(self) -> &'static str {
@@ -228,12 +233,16 @@ impl Measure {
             Self::Reached => "reached",
             Self::LeadResults => "lead_results",
             Self::BotTime => "bot_time",
+            Self::InterpreterTime => "interpreter_time",
         }
     }
 
     /// Whether it is measured in milliseconds; else in pieces.
     pub const fn timed(self) -> bool {
-        matches!(self, Self::ContactTime | Self::TeamTime | Self::AutomatedTime | Self::BotTime)
+        matches!(
+            self,
+            Self::ContactTime | Self::TeamTime | Self::AutomatedTime | Self::BotTime | Self::InterpreterTime
+        )
     }
 
     /// Whether it is counted from the messages of threads, and not from agents' work.
@@ -263,11 +272,13 @@ impl Measure {
                             | Activity::Overflow
                             | Activity::StandBy
                             | Activity::Bot
+                            | Activity::Interpreter
                     )
                 })
                 .collect(),
             Self::AutomatedTime => vec![Activity::Automated],
             Self::BotTime => vec![Activity::Bot],
+            Self::InterpreterTime => vec![Activity::Interpreter],
             Self::OverflowCalls => vec![Activity::Overflow],
             _ => Vec::new(),
         }
@@ -300,11 +311,13 @@ pub enum Activity {
     StandBy,
     /// The caller talked to a voice bot.
     Bot,
+    /// An interpreter was in conference with the caller.
+    Interpreter,
 }
 
 impl Activity {
     /// Every activity, in declaration order.
-    pub const ALL: [Activity; 13] = [
+    pub const ALL: [Activity; 14] = [
         Self::Ring,
         Self::Talk,
         Self::Hold,
@@ -318,6 +331,7 @@ impl Activity {
         Self::Overflow,
         Self::StandBy,
         Self::Bot,
+        Self::Interpreter,
     ];
 
     pub const fn as_str(self) -> &'static str {
@@ -335,6 +349,7 @@ impl Activity {
             Self::Overflow => "overflow",
             Self::StandBy => "stand_by",
             Self::Bot => "bot",
+            Self::Interpreter => "interpreter",
         }
     }
 }
@@ -527,6 +542,7 @@ impl Price {
             per_count: 1,
             queues: Vec::new(),
             wrap_up_codes: Vec::new(),
+            languages: Vec::new(),
             activities: measure.activities(),
             simultaneous: Simultaneous::default(),
             steps: Steps::EXACT,

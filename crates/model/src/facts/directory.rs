@@ -7,6 +7,7 @@ mod agent;
 mod holiday;
 mod hours;
 mod inbox;
+mod interpreter;
 mod oversight;
 mod prompt;
 mod prompt_text;
@@ -22,6 +23,7 @@ pub use agent::Agent;
 pub use holiday::Holiday;
 pub use hours::{Calendar, OpenDate, OpeningSpan, SpecialDay};
 pub use inbox::*;
+pub use interpreter::{InterpreterLanguage, InterpreterLine};
 pub use oversight::*;
 pub use prompt::{AudioSamples, Prompt};
 pub use prompt_text::{Placeholder, PromptText, PromptTextError, TextPart, ValueFormat};
@@ -134,7 +136,7 @@ facts! {
             author: String,
             expires_at: Timestamp,
         },
-        /// A secret of an inbox, a trunk or a webhook was typed in. It belongs to no revision.
+        /// A secret of an inbox, a trunk, a webhook or an interpreter line was typed in. It belongs to no revision.
         SecretStored { name: String, sealed: String, author: String, stored_at: Timestamp },
         SecretRemoved { name: String, author: String },
         /// A view of the portal was added or replaced. Its first author owns it. It belongs to no revision.
@@ -303,6 +305,7 @@ pub struct Company {
     pub wrap_up_codes: Vec<WrapUpCode>,
     pub campaigns: Vec<super::campaigns::Campaign>,
     pub webhooks: Vec<Webhook>,
+    pub interpreter_lines: Vec<InterpreterLine>,
     /// What changes only with its approval, sorted.
     pub approvals: Vec<ApprovalScope>,
     pub exam: Option<Box<Exam>>,

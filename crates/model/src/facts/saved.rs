@@ -56,6 +56,6 @@ crate::saved_choices! {
     }
     Party { Caller, Agent, System, Outside }
     UsageUnit { TalkTime, WorkTime, SignedInTime }
-    Activity { Ring, Talk, Hold, Consultation, WrapUp, Outside, Automated, Lost, Idle, Paused, Overflow, StandBy, Bot }
+    Activity { Ring, Talk, Hold, Consultation, WrapUp, Outside, Automated, Lost, Idle, Paused, Overflow, StandBy, Bot, Interpreter }
     InvoiceLineKind { Time, Pieces, Passed, Flat, Fee, Minimum, Credit, Bonus }
 }

@@ -103,6 +103,7 @@ pub fn company(name: &str) -> Company {
         wrap_up_codes: Vec::new(),
         campaigns: Vec::new(),
         webhooks: Vec::new(),
+        interpreter_lines: Vec::new(),
         approvals: Vec::new(),
         exam: None,
         trial: None,

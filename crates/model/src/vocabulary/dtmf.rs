@@ -1,5 +1,6 @@
 //! DTMF digits.
 
+use std::collections::VecDeque;
 use std::fmt;
 
 /// One of 0 to 9, `*`, `#`, A to D (ITU-T Q.23).
@@ -47,6 +48,41 @@ impl fmt::Display for Key {
 impl fmt::Debug for Key {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         f.write_str(self.as_str())
+    }
+}
+
+/// Digits and pauses to send after an answer. They may be access codes, so `Debug` shows none.
+#[derive(Clone, PartialEq, Eq, Default)]
+pub struct DialString(VecDeque<Option<Key>>);
+
+impl DialString {
+    /// Reads digits, and a comma as a pause. Spaces and hyphens only group them. `None` if the text has anything else.
+    pub fn parse(text: &str) -> Option<Self> {
+        let symbol = |it: char| if it == ',' { Some(None) } else { it.to_string().parse().ok().map(Some) };
+        text.chars().filter(|it| !matches!(it, ' ' | '-')).map(symbol).collect::<Option<_>>().map(Self)
+    }
+
+    pub fn len(&self) -> usize {
+        self.0.len()
+    }
+
+    pub fn is_empty(&self) -> bool {
+        self.0.is_empty()
+    }
+}
+
+/// Yields each digit, and `None` for a pause.
+impl Iterator for DialString {
+    type Item = Option<Key>;
+
+    fn next(&mut self) -> Option<Option<Key>> {
+        self.0.pop_front()
+    }
+}
+
+impl fmt::Debug for DialString {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        f.write_str("DialString(…)")
     }
 }
 

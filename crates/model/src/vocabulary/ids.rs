@@ -174,6 +174,8 @@ ids! {
     FormId "frm";
     /// A company's web chat, mailbox, messenger account or SMS number.
     InboxId "inb";
+    /// A telephone interpreting service.
+    InterpreterLineId "itp";
     InvoiceId "inv";
     /// A rated item: a function of the fact or segment it prices.
     ItemId "itm";

@@ -24,7 +24,7 @@ pub use alert::AlertKind;
 pub use cause::{ContactEndCause, Party};
 pub use channel::{CAPACITY_MAX, Channel, ChannelRule, Channels, ChannelsError};
 pub use country::{country, iban_holds, vat_id_fault};
-pub use dtmf::{Key, KeyError};
+pub use dtmf::{DialString, Key, KeyError};
 pub use flow_step::{
     Asking, BotParameter, DIGITS_MAX, FLOW_STEPS_MAX, FlowStep, NumberOf, RatingScale, StepAction,
     StepTarget, StepWay, VoiceBot,

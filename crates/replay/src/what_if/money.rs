@@ -131,7 +131,16 @@ impl PriceList {
         let mut usage = Vec::new();
         let mut add = |kind, queue_id, spans: Vec<WorkSpan>| {
             let (name, at) = (usage.len().to_string(), spans[0].from);
-            usage.push(Usage { name, kind, at, queue_id, wrap_up_code: String::new(), spans, sliced: true });
+            usage.push(Usage {
+                name,
+                kind,
+                at,
+                queue_id,
+                wrap_up_code: String::new(),
+                spans,
+                sliced: true,
+                language: String::new(),
+            });
         };
         for (call, end) in run.calls.iter().zip(&run.ends) {
             let queue = &floor.queues[call.queue];

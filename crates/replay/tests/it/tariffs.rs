@@ -189,6 +189,7 @@ fn published_calls_cost_what_exact_arithmetic_says() {
             wrap_up_code: String::new(),
             spans: vec![WorkSpan::new(Activity::Talk, from, to)],
             sliced: true,
+            language: String::new(),
         };
         let profiles = plans.profiles(&tenant, &category, &subject);
         let ends = profiles.iter().skip(1).map(|(at, _)| *at).chain([Timestamp(i64::MAX)]);

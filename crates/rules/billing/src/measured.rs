@@ -34,6 +34,8 @@ pub struct MeasuredWork {
     pub session_id: Option<SessionId>,
     pub queue_id: Option<QueueId>,
     pub wrap_up_code: String,
+    /// The language of an interpreter's time; empty for other work.
+    pub language: String,
     pub spans: Vec<WorkSpan>,
     pub began_at: Timestamp,
     pub ended_at: Timestamp,
@@ -66,6 +68,7 @@ impl MeasuredWork {
                 causes,
                 channel,
                 sliced,
+                language,
             } => Some(Self {
                 item_id,
                 company_id,
@@ -80,6 +83,7 @@ impl MeasuredWork {
                 causes,
                 channel,
                 sliced,
+                language,
                 cost: None,
                 piece: None,
             }),
@@ -91,6 +95,7 @@ impl MeasuredWork {
                 session_id: None,
                 queue_id: None,
                 wrap_up_code: String::new(),
+                language: String::new(),
                 spans: Vec::new(),
                 began_at: occurred_at,
                 ended_at: occurred_at,
@@ -202,6 +207,7 @@ impl MeasuredWork {
             session_id: None,
             queue_id: None,
             wrap_up_code: String::new(),
+            language: String::new(),
             spans: Vec::new(),
             began_at,
             ended_at,
@@ -268,6 +274,7 @@ impl MeasuredWork {
             at: self.began_at,
             queue_id: self.queue_id.clone(),
             wrap_up_code: self.wrap_up_code.clone(),
+            language: self.language.clone(),
             spans: self.spans.clone(),
             sliced: self.sliced,
         }
@@ -492,8 +499,9 @@ trunkline_model::canonical! {
     records {
         MeasuredWork {
             item_id, company_id, contact_id, agent_id, session_id, queue_id, wrap_up_code, spans, began_at, ended_at, causes;
-            channel, sliced: _, cost, piece
+            channel, sliced: _, cost, piece, language
         } + {
+            "language": Some(language).filter(|it| !it.is_empty()),
             "channel": (*channel != Channel::Voice).then_some(channel),
             "cost": cost.as_ref(),
             "message": if let Some(Piece::Message(it)) = piece { Some(it) } else { None },

@@ -150,6 +150,7 @@ fn measured(terms: &Terms, work: &Work, part: &Part<'_>) -> Option<BillingFact> 
         causes: work.causes.clone(),
         channel: work.channel,
         sliced: true,
+        language: work.language.clone(),
     })
 }
 

@@ -143,6 +143,10 @@ pub(super) fn fields(fact: &DirectoryFact) -> Vec<Field> {
             list("wrap_up_codes", &it.wrap_up_codes.iter().map(code_text).collect::<Vec<_>>()),
             list("campaigns", &it.campaigns.iter().map(crate::campaigns::campaign_text).collect::<Vec<_>>()),
             list("webhooks", &it.webhooks.iter().map(parties::webhook_text).collect::<Vec<_>>()),
+            list(
+                "interpreter_lines",
+                &it.interpreter_lines.iter().map(parties::interpreter_text).collect::<Vec<_>>(),
+            ),
         ],
         DirectoryFact::SkillDefined(it) => vec![field("name", &it.name)],
         DirectoryFact::TeamDefined(it) => vec![field("name", &it.name)],

@@ -442,9 +442,7 @@ impl Directory {
             }
             DirectoryFact::OperatorDefined(it) => self.operators.put(key, since, Some(it.clone())),
             DirectoryFact::CompanyDefined(it) => {
-                for webhook in &it.webhooks {
-                    self.claim_secrets(webhook.webhook_id.as_str(), &it.company_id);
-                }
+                secrets::owners_in(it).for_each(|owner| self.claim_secrets(owner, &it.company_id));
                 self.companies.put(key, since, Some(it.clone()));
             }
             DirectoryFact::SkillDefined(it) => self.skills.put(key, since, Some(it.clone())),

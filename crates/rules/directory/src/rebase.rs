@@ -96,6 +96,7 @@ carry! {
         wrap_up_codes(each, |it| it.code.clone()),
         campaigns(parts, |it| it.campaign_id.clone()),
         webhooks(each, |it| it.webhook_id.clone()),
+        interpreter_lines(each, |it| it.line_id.clone()),
     }
     Campaign {
         campaign_id, title, queue_id, purpose, mode, time_zone, hours, caller_id, trunk_id, ring_ms, attempt_count_max, retry,

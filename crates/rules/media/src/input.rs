@@ -5,11 +5,12 @@ use crate::campaign::{GreetingEvent, TrunkRefusal};
 use crate::failover::lost_call::LostCall;
 use crate::flow_query::Answer;
 use crate::output::LegRef;
-use trunkline_model::facts::{About, AttemptMode, CallFailure, ContactFact, FlowOutReason};
+use trunkline_model::facts::{About, AttemptMode, CallFailure, ContactFact, FlowOutReason, Interpreter};
 use trunkline_model::vocabulary::{
     AgentId, Announcement, AttemptId, CalendarId, CampaignId, Clause, CompanyId, ContactEndCause, ContactId,
-    Destination, Exit, ExitCause, FlowId, FlowStep, Key, LeadId, LegId, Millis, MonitorMode, NodeId, OfferId,
-    Owner, Party, PhoneNumber, Promise, QueueId, RecordingRule, Timestamp, TrunkId, VoicemailTerms,
+    Destination, DialString, Exit, ExitCause, FlowId, FlowStep, Key, LeadId, LegId, Millis, MonitorMode,
+    NodeId, OfferId, Owner, Party, PhoneNumber, Promise, QueueId, RecordingRule, Timestamp, TrunkId,
+    VoicemailTerms,
 };
 
 #[derive(Debug, Clone, PartialEq, Eq)]
@@ -321,6 +322,17 @@ pub enum ConsultedParty {
         leg_id: LegId,
         number: PhoneNumber,
     },
+    Interpreter(Box<InterpreterCall>),
+}
+
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub struct InterpreterCall {
+    pub leg_id: LegId,
+    pub number: PhoneNumber,
+    pub trunk_id: Option<TrunkId>,
+    /// What the line gets after its answer.
+    pub digits: DialString,
+    pub interpreter: Interpreter,
 }
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]

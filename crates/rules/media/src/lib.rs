@@ -11,6 +11,7 @@
 //! | conversation, hold, interruption, loss of the agent's device | `conversation.rs`, `agent_line.rs` |
 //! | who may do what, and what an agent sees | `control.rs`, `agent_call.rs` |
 //! | consultation, conference, blind and warm transfer | `consultation.rs`, `transfer.rs` |
+//! | interpreters | `consultation/interpreter.rs` |
 //! | recording; monitoring, whisper, barge | `recording.rs`; `monitoring.rs` |
 //! | queue exits | `exits.rs`, `external.rs`, `callback.rs`, `voicemail.rs` |
 //! | scheduled callbacks; agents' outbound calls | `scheduled.rs`; `scheduled/outbound.rs` |
@@ -58,8 +59,8 @@ pub use campaign::{
 };
 pub use contact::{
     AGENT_WAIT_MAX, AgentCall, CallControl, CallPhase, CallRole, ConsultationPhase, ConsultationView,
-    Contact, ControlContext, GATE_RETRY_MS, GatedCall, PAUSE_MAX, QUIET, REFUSED, RecordingRefusal,
-    SILENCE_MS_MAX, TONE_MS, TRANSFER_WAIT_MAX, VOICEMAIL_MS_MIN,
+    Contact, ControlContext, GATE_RETRY_MS, GatedCall, InterpreterRequest, PAUSE_MAX, QUIET, REFUSED,
+    RecordingRefusal, SILENCE_MS_MAX, TONE_MS, TRANSFER_WAIT_MAX, VOICEMAIL_MS_MIN,
 };
 pub use destinations::{DestinationResolver, shown, shown_as};
 pub use dialling::{
@@ -76,9 +77,9 @@ pub use feature_codes::{FeatureKeyMatch, FeatureKeys, KeyCommand};
 pub use flow_query::{Answer, Customer, FlowQuery};
 pub use home_devices::{FLOW_LOST, HomeDevice, HomeDevices};
 pub use input::{
-    CallSignal, ConsultedParty, ExternalNumber, IncomingCall, Input, LeadCall, LeadSignal, NextDestination,
-    Offer, OpenedContact, Plan, QueueTerms, RecordingAction, ResumedCallback, Service, TakenOver, Target,
-    Transfer, Voicemail,
+    CallSignal, ConsultedParty, ExternalNumber, IncomingCall, Input, InterpreterCall, LeadCall, LeadSignal,
+    NextDestination, Offer, OpenedContact, Plan, QueueTerms, RecordingAction, ResumedCallback, Service,
+    TakenOver, Target, Transfer, Voicemail,
 };
 pub use internal_call::{InternalCall, InternalInput, InternalOutput, InternalParty};
 pub use output::{Endpoint, HangUpCause, LegRef, Output, with_rtp_counts};

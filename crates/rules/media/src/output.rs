@@ -126,6 +126,11 @@ pub enum Output {
     BotKey(Key),
     /// End the stream, and with it the bot's audio.
     StopBot,
+    /// Sends a DTMF digit to one leg alone.
+    SendDigit {
+        leg: LegRef,
+        key: Key,
+    },
     /// Play the caller's prompts in this language from now on.
     Language {
         /// Its code, as `de`.

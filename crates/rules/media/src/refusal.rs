@@ -51,6 +51,12 @@ pub enum CallRefusal {
     NumberNotAllowed,
     #[error("cannot go to an external number: no trunk is defined")]
     NoTrunk,
+    #[error("has no such interpreter line or language")]
+    UnknownInterpreter,
+    #[error("cannot call this interpreter line: an access code is not typed in, or the key store is away")]
+    NoAccessCode,
+    #[error("cannot be left with an interpreter")]
+    Interpreter,
     #[error("cannot be monitored or taken over without a registered phone")]
     SupervisorHasNoPhone,
     #[error("can be taken over only by a supervisor that is ready for calls")]
@@ -88,6 +94,9 @@ impl CallRefusal {
             Self::Busy => "BUSY",
             Self::NumberNotAllowed => "NUMBER_NOT_ALLOWED",
             Self::NoTrunk => "NO_TRUNK",
+            Self::UnknownInterpreter => "UNKNOWN_INTERPRETER",
+            Self::NoAccessCode => "NO_ACCESS_CODE",
+            Self::Interpreter => "INTERPRETER",
             Self::SupervisorNotReady => "NOT_READY",
             Self::TooManyListeners => "TOO_MANY_LISTENERS",
             Self::NoPorts => "NO_PORTS",

@@ -83,6 +83,11 @@ impl RecordingKey {
         read(rows, &self.row("bot")).unwrap_or(false)
     }
 
+    /// Whether an interpreter may speak in it, on the agent's channel.
+    pub fn interpreted(&self, rows: &dyn Rows) -> bool {
+        read(rows, &self.row("interpreted")).unwrap_or(false)
+    }
+
     /// Its result, once it is analysed or given up.
     pub fn result(&self, rows: &dyn Rows) -> Option<SpeechResult> {
         read(rows, &self.row("result"))
@@ -146,6 +151,19 @@ fn pick_count(rows: &dyn Rows, agent_id: &AgentId, at: Timestamp) -> u32 {
 
 pub(crate) fn fold_contact(rows: &mut dyn RowsMut, Recorded { meta, fact }: &Recorded<ContactFact>) {
     let (at, row) = (meta.occurred_at, || format!("speech/live/{}", fact.contact_id()));
+    let interpreter = || format!("speech/interpreter/{}", fact.contact_id());
+    let note_interpreter = |rows: &mut dyn RowsMut, key: &RecordingKey| {
+        if read(rows, &interpreter()).unwrap_or(false) {
+            write(rows, &key.row("interpreted"), &true);
+        }
+    };
+    match fact {
+        ContactFact::OutsideCalled { interpreter: Some(_), .. } => write(rows, &interpreter(), &true),
+        ContactFact::OutsideFailed { .. } | ContactFact::OutsideDisconnected { .. } => {
+            rows.remove(&interpreter())
+        }
+        _ => {}
+    }
     if let ContactFact::RecordingStarted { contact_id, company_id, recording, .. } = fact {
         let key = RecordingKey {
             company_id: company_id.clone(),
@@ -155,6 +173,7 @@ pub(crate) fn fold_contact(rows: &mut dyn RowsMut, Recorded { meta, fact }: &Rec
         if talks_to_bot(rows, contact_id) {
             write(rows, &key.row("bot"), &true);
         }
+        note_interpreter(rows, &key);
         let timeline =
             RecordingTimeline { started_at: at, ended_at: at, holds: Vec::new(), pauses: Vec::new() };
         return write(rows, &row(), &LiveRecording { key, timeline, held: (false, false, false) });
@@ -166,7 +185,11 @@ pub(crate) fn fold_contact(rows: &mut dyn RowsMut, Recorded { meta, fact }: &Rec
             *(if *by == Party::Agent { agent } else { caller }) = matches!(fact, ContactFact::LegHeld { .. });
         }
         ContactFact::ConsultationRequested { taken_over, .. } => *consulting = !taken_over,
-        ContactFact::ConsultationEnded { .. } | ContactFact::ContactJoined { .. } => *consulting = false,
+        ContactFact::ConsultationEnded { .. } => *consulting = false,
+        ContactFact::ContactJoined { .. } => {
+            *consulting = false;
+            note_interpreter(rows, &live.key);
+        }
         ContactFact::ContactTransferred { .. } => (*agent, *consulting) = (false, false),
         ContactFact::RecordingPaused { .. } => switch(&mut live.timeline.pauses, true, at),
         ContactFact::RecordingResumed { .. } => switch(&mut live.timeline.pauses, false, at),

@@ -2,6 +2,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
+use crate::caller_time::CallerTimes;
 use crate::responses::{DelayedReply, MessageHistory};
 use crate::work::ContactWork;
 use trunkline_model::contact::{ContactHistory, QueueEntry};
@@ -34,6 +35,7 @@ pub struct ContactRecord {
     /// Its messages. They name no customer, so they stay when personal data is erased.
     pub messages: MessageHistory,
     pub delayed_replies: Vec<DelayedReply>,
+    pub caller_times: CallerTimes,
     /// Why its last agent completed it without a reply.
     pub completion_result: Option<CompletionResult>,
     pub offers: BTreeSet<OfferId>,
@@ -89,6 +91,7 @@ impl ContactRecord {
             history: ContactHistory::default(),
             messages: MessageHistory::default(),
             delayed_replies: Vec::new(),
+            caller_times: CallerTimes::default(),
             completion_result: None,
             offers: BTreeSet::new(),
             voicemail: None,
@@ -168,6 +171,7 @@ impl Projection for Contacts {
             self.records.entry(contact_id.clone()).or_insert_with(|| ContactRecord::begun(contact_id, at));
         record.sequence = event.meta.sequence;
         record.history.apply(at, &event.fact);
+        record.caller_times.apply(at, &event.fact);
         match &event.fact {
             ContactFact::ContactArrived { company_id, caller, dialled, sip_call_id, .. } => {
                 record.company_id.clone_from(company_id);
@@ -316,8 +320,9 @@ trunkline_model::canonical! {
     records {
         ContactRecord {
             contact_id, sequence, company_id, caller, callback_number, dialled, sip_call_id, arrived_at, channel, about, promised,
-            history, messages, offers, voicemail, end; completion_result, delayed_replies
+            history, messages, offers, voicemail, end; completion_result, delayed_replies, caller_times
         } + {
+            "caller_times": Some(caller_times).filter(|it| **it != CallerTimes::default()),
             "completion_result": completion_result.as_ref(),
             "delayed_replies": Some(delayed_replies).filter(|it| !it.is_empty())
         }

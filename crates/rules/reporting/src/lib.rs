@@ -5,6 +5,7 @@
 
 mod agreements;
 mod audio_quality;
+mod caller_time;
 mod contacts;
 mod definition;
 mod definitions;
@@ -29,6 +30,7 @@ mod work;
 
 pub use agreements::{Agreements, TermVersion};
 pub use audio_quality::{AudioPeer, AudioRating, AudioTotals, Mos, Quotient, WorstLeg};
+pub use caller_time::{CallerTimes, InterpreterCall};
 pub use contacts::{ContactEnd, ContactRecord, Contacts, LeftVoicemail, PromisedCallback};
 pub use definition::{served_in_time, short};
 pub use definitions::{Definitions, Threshold};

@@ -20,7 +20,9 @@ mod work;
 pub use agent::{AgentState, Presence};
 pub use conversation::ContactState;
 pub use fold::{BACKLOG_MAX, Backlog, Clocks, Finished, HALF_WAIT_MAX, WorkFold};
-pub use reported::{HandledTotals, ReportedAgent, ReportedContact, ReportedMonth, ReportedWork};
+pub use reported::{
+    HandledTotals, ReportedAgent, ReportedCallerTime, ReportedContact, ReportedMonth, ReportedWork,
+};
 pub use session::Session;
 pub use slice::{Share, WorkActivity, WorkSlice, WorkTime};
 pub use work::{Between, Conversation, Mark, Subject, Work};

@@ -1,6 +1,7 @@
 //! What reports have counted in a month, contact by contact. Reporting produces it, and billing reconciles it with the ledger.
 
 use crate::slice::WorkSlice;
+use trunkline_model::facts::Activity;
 use trunkline_model::vocabulary::{AgentId, Channel, ContactId, Millis, OfferId, QueueId, Timestamp};
 
 /// A month's report as a whole.
@@ -47,6 +48,20 @@ pub struct ReportedContact {
     pub queues: Vec<(QueueId, Millis)>,
     /// In the order of the answers.
     pub work: Vec<ReportedWork>,
+    pub caller_times: Vec<ReportedCallerTime>,
+}
+
+/// A caller's conversation with a voice bot or an interpreter.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub struct ReportedCallerTime {
+    pub activity: Activity,
+    pub queue_id: QueueId,
+    /// The interpreter's language; empty for a bot.
+    pub language: String,
+    /// Whether the interpreter line's invoice is passed on.
+    pub passed_on: bool,
+    /// Talk and outages, in order.
+    pub slices: Vec<WorkSlice>,
 }
 
 /// An agent's work under an accepted offer.
@@ -89,6 +104,7 @@ impl HandledTotals {
 
 trunkline_model::saved_records! {
     HandledTotals { handled_count, talk_ms, hold_ms, wrap_up_ms, outage_ms }
-    ReportedContact { contact_id, arrived_at, channel, wrap_up_code, ended_at, counted, elsewhere, queues, work }
+    ReportedContact { contact_id, arrived_at, channel, wrap_up_code, ended_at, counted, elsewhere, queues, work, caller_times }
+    ReportedCallerTime { activity, queue_id, language, passed_on, slices }
     ReportedWork { offer_id, queue_id, accepted_at, joined_at, handling, finished, wrap_up_code, slices }
 }

@@ -156,6 +156,7 @@ fn usage(count: u64) -> Vec<Usage> {
             wrap_up_code: String::new(),
             spans: vec![WorkSpan::new(Activity::Talk, from, from + Millis(talked))],
             sliced: true,
+            language: String::new(),
         }
     };
     (0..count).map(one).collect()

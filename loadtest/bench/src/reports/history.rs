@@ -86,5 +86,6 @@ fn contact(n: u64, count: u64, rng: &mut Rng) -> ContactRecord {
         },
         voicemail: None,
         end: Some(ContactEnd { at: ended_at, cause, by: Party::Caller, sip_status: None }),
+        caller_times: Default::default(),
     }
 }

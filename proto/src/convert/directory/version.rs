@@ -56,6 +56,7 @@ use crate::convert::quality::has_choices_or_guidance;
 /// Version 33: companies approve articles and move with them, and agents are held for unread news; an older reader knows none of it.
 /// Version 34: prompts are texts, and companies allow their values on the text-to-speech server; an older reader would play nothing.
 /// Version 35: flows have voice bots, companies allow them, and contracts price their time; an older reader knows none of it.
+/// Version 36: companies have interpreter lines, and contracts price their time; an older reader knows neither.
 pub(super) fn version_of(fact: &DirectoryFact) -> u32 {
     let below = |skill: &SkillLevel| skill.level < LEVEL_MAX;
     let plain_trunk =
@@ -65,7 +66,15 @@ pub(super) fn version_of(fact: &DirectoryFact) -> u32 {
     let plain_tariff =
         |it: &Tariff| !it.credits_include_top_up && !it.prices.iter().any(|it| it.bands_count_free);
     let of_bots = |it: &Price| it.measure == Measure::BotTime || it.activities.contains(&Activity::Bot);
+    let of_interpreters = |it: &Price| it.measure == Measure::InterpreterTime;
     match fact {
+        DirectoryFact::CompanyDefined(it) if !it.interpreter_lines.is_empty() => 36,
+        DirectoryFact::ContractDefined(it)
+            if it.tariff.iter().flat_map(|it| &it.prices).any(of_interpreters) =>
+        {
+            36
+        }
+        DirectoryFact::ChangeProposed(it) if it.facts.iter().any(|it| version_of(it) == 36) => 36,
         DirectoryFact::FlowDefined(it) if it.steps.iter().any(|it| matches!(it.act, StepAction::Bot(_))) => {
             35
         }

@@ -1,5 +1,7 @@
 //! Transfers, consultations, and the trunks for external calls.
 
+pub mod interpreters;
+
 use trunkline_model::facts::{
     CallRule, ContactFact, DirectoryFact, NumberPlan, NumberZone, Operator, Rewrite, Trunk,
 };

@@ -51,6 +51,7 @@ pub fn contacts() -> Vec<Sample<ContactFact>> {
         recorded::recorded(),
         messages::added(),
         calls::attempts(),
+        calls::interpreters::calls(),
     ]
     .concat()
 }
@@ -60,7 +61,7 @@ pub fn agents() -> Vec<Sample<trunkline_model::facts::AgentFact>> {
 }
 
 pub fn billing() -> Vec<Sample<trunkline_model::facts::BillingFact>> {
-    [billing::billing(), messages::counted()].concat()
+    [billing::billing(), messages::counted(), calls::interpreters::measured()].concat()
 }
 
 pub fn directory() -> Vec<Sample<DirectoryFact>> {
@@ -74,6 +75,7 @@ pub fn directory() -> Vec<Sample<DirectoryFact>> {
         calls::carriers(),
         messages::integrations(),
         campaigns::definitions(),
+        calls::interpreters::definitions(),
     ]
     .concat()
 }

@@ -63,6 +63,7 @@ fn fact(kind: u8, n: u8, hours: i64) -> (i64, BillingFact) {
             sliced: true,
             causes: Vec::new(),
             channel: Channel::Voice,
+            language: String::new(),
         },
         2 => BillingFact::UsageUnrated { item_id, company_id, reason: "why".to_owned(), causes: Vec::new() },
         _ => BillingFact::WorkReleased {

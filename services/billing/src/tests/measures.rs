@@ -138,6 +138,8 @@ async fn announcements_and_numbers_outside_have_lines_that_lead_to_their_facts()
         leg_id: id("leg_outside"),
         talked_ms: Millis(30_000),
         by: Party::Caller,
+        interpreter: None,
+        interpreted_ms: Millis::ZERO,
     };
     world.contacts.write(0, [call.arrived()]).await;
     world.contacts.write(20_000, [greeting, call.requested()]).await;

@@ -92,11 +92,11 @@ surcharges:
         expect![[r#"
             40:15 with a list of `prices` or `fees` there is no `unit` beside it
             42:54 `0.48 EUR each` is not a price: expected as 0.12 EUR per minute, or per hour
-            43:33 `calls` is nothing that is measured: expected one of contact_time, team_time, automated_time, contacts, results, messages, passed_costs, agent_messages, customer_messages, bot_messages, conversations, overflow_calls, attempts, leads, reached, lead_results, bot_time
+            43:33 `calls` is nothing that is measured: expected one of contact_time, team_time, automated_time, contacts, results, messages, passed_costs, agent_messages, customer_messages, bot_messages, conversations, overflow_calls, attempts, leads, reached, lead_results, bot_time, interpreter_time
             43:47 `1.00 EUR each` is not a price: expected as 0.12 EUR per minute, or per hour
             44:50 `1.00 EUR per minute` is not a price of contacts: expected as 18.00 EUR each, or per 100
             45:71 `5m` is not a count of contacts
-            46:84 `chat` is nothing that time is spent with: expected one of ring, talk, hold, consultation, wrap_up, outside, automated, lost, idle, paused, overflow, stand_by, bot
+            46:84 `chat` is nothing that time is spent with: expected one of ring, talk, hold, consultation, wrap_up, outside, automated, lost, idle, paused, overflow, stand_by, bot, interpreter
             46:101 `down` is none of up, nearest
             47:13 key `price` is missing
             49:35 `25` is not a percentage: expected as 25% or 12.5%, with at most two decimals

@@ -135,6 +135,10 @@ companies:
           opt_out_prompt: thanks, keep_free: 2, lines: 30, per_second: 3, caller_id_pool: [{ number: "+13055550100", prefixes: ["+1305", "+1 786"] }] }
       - { id: cpg_due, queue: que_rest, purpose: debt, mode: agentless, flow: flw_survey, caller_id: "+12125550100", waiting_max: 2 }
       - { id: cpg_card, queue: que_mail, purpose: notice, mode: agentless, inbox: inb_mail, subject: Your card, text: "Hello {name}" }
+    interpreter_lines:
+      - { id: itp_lingua, name: Lingua Phone, number: "+12125550188", trunk: trk_main, digits: ",,{account}#{language}#{code}", passed_on: true,
+          languages: [{ language: es, digits: "01" }, { language: pt-BR, digits: "2,4" }] }
+      - { id: itp_direct, name: Direct, number: "+12125550189", languages: [{ language: "no" }] }
     webhooks:
       - { id: whk_crm, name: CRM, url: "https://crm.example/events", events: [contact.ended], personal_data: true }
       - id: whk_portal
@@ -292,6 +296,7 @@ companies:
               bands_count_free: true, boundary: start }
           - { name: Sales, measure: results, wrap_up_codes: [sold], price: 12 EUR each, free: 3 }
           - { name: Mail, measure: messages, price: 40 EUR per 100 }
+          - { name: Spanish, measure: interpreter_time, languages: [es, es-419], price: 1.10 EUR per minute }
           - { name: Carrier, measure: passed_costs, charged: 107.5% }
         fees: [{ name: Seats, price: 45 EUR, count: 3, prorated: true }, { name: Setup, price: 500 EUR, due: once }]
         surcharges:

@@ -1,4 +1,4 @@
-//! Webhooks, screen pops and digital terms in a document.
+//! Webhooks, interpreter lines, screen pops and digital terms in a document.
 
 use crate::common::told;
 
@@ -15,6 +15,18 @@ fn a_fault_in_an_integration_is_told_with_its_cause() {
         ("default_user: 1, ", "", "expected the id of a user in the portal"),
         ("crm.example/find?phone={caller}", "{caller}.example/", "a host without variables"),
         ("phone={caller}", "order={step.nothing}", "has a step `nothing`"),
+        ("id: itp_direct", "id: itp_lingua", "interpreter line itp_lingua is defined twice"),
+        ("#{code}", "#{pin}", "a comma for a pause, {account}, {code} and {language}"),
+        ("#{language}#", "#", "these would never be sent"),
+        ("es, digits: \"01\"", "es", "each language needs `digits`"),
+        ("digits: \"2,4\"", "digits: two", "expected 0-9, *, #, A-D, and a comma"),
+        ("language: pt-BR", "language: es", "language es is defined twice"),
+        ("language: pt-BR", "language: pt-br", "`pt-br` is not a language"),
+        ("[es, es-419]", "[Spanish]", "`Spanish` is not a language"),
+        ("[{ language: \"no\" }]", "[]", "1 to 300 languages"),
+        ("188\", trunk: trk_main", "188\", trunk: trk_gone", "no trunk trk_gone is defined"),
+        ("measure: interpreter_time", "measure: contact_time", "only interpreter_time has languages"),
+        ("counts: [talk, hold]", "counts: [talk, interpreter]", "only interpreter_time counts interpreter"),
         ("target: 90 %, threshold: 4h", "target: 90 %", "first_response_in_time needs `threshold`"),
         ("measure: results", "measure: conversations", "leave `wrap_up_codes` and `short` out"),
     ] {

@@ -7,12 +7,15 @@ use tonic::codegen::BoxStream;
 use tonic::{Request, Response, Status};
 use trunkline_media_api::v1 as api;
 use trunkline_media_api::v1::call_service_server::CallService;
-use trunkline_media_rules::{CallControl, CallFor, DialRefusal, RecordingAction, Target, queues_to_call_for};
+use trunkline_media_rules::{
+    CallControl, CallFor, DialRefusal, InterpreterRequest, RecordingAction, Target, queues_to_call_for,
+};
 use trunkline_model::vocabulary::{AgentId, Key, MonitorMode, PhoneNumber};
 use trunkline_proto::contacts::v1 as wire;
 use trunkline_runtime::grpc::{RejectionKind, status_of};
 use trunkline_runtime::telemetry;
 
+use crate::api::access_codes::dial_string;
 use crate::api::call_state::{agent_call, newest_call};
 use crate::api::contacts::{about, command, not_opened, refused, text};
 use crate::api::offers::id;
@@ -227,6 +230,19 @@ impl CallService for CallApi {
         let target = target(&it.to_queue_id, &it.to_agent_id, &it.to_number)?;
         self.control(&it.contact_id, &it.agent_id, CallControl::Consult(target)).await?;
         Ok(Response::new(api::ConsultCallResponse {}))
+    }
+
+    async fn call_interpreter(
+        &self,
+        request: Request<api::CallInterpreterRequest>,
+    ) -> Result<Response<api::CallInterpreterResponse>, Status> {
+        let it = request.into_inner();
+        let line_id = id(&it.line_id)?;
+        let digits = dial_string(&self.0, &line_id, &it.language).await;
+        let request = InterpreterRequest { line_id, language: it.language, digits };
+        let command = CallControl::CallInterpreter(Box::new(request));
+        self.control(&it.contact_id, &it.agent_id, command).await?;
+        Ok(Response::new(api::CallInterpreterResponse {}))
     }
 
     async fn swap_call(

@@ -4,7 +4,7 @@ use tokio::sync::watch;
 use tonic::Status;
 use trunkline_media_api::v1 as api;
 use trunkline_media_rules::{CallPhase, CallRole, ConsultationPhase, ConsultationView, RecordingAction};
-use trunkline_model::facts::AnsweredBy;
+use trunkline_model::facts::{AnsweredBy, InterpreterLine};
 use trunkline_model::vocabulary::{AgentId, MonitorMode};
 use trunkline_proto::contacts::v1::{self as wire, Listening};
 use trunkline_runtime::grpc::{RejectionKind, status_of};
@@ -26,7 +26,7 @@ pub(super) fn newest_call(
 }
 
 pub(super) fn agent_call(
-    CallSnapshot { contact_id, call, muted, can_answer }: &CallSnapshot,
+    CallSnapshot { contact_id, call, muted, can_answer, interpreter_lines }: &CallSnapshot,
 ) -> api::AgentCall {
     let (role, heard_by) = match call.role {
         CallRole::Agent | CallRole::Colleague => (api::CallRole::Agent, Listening::Unspecified),
@@ -77,7 +77,13 @@ pub(super) fn agent_call(
         heard_by: heard_by.into(),
         answered_by: answered_by.into(),
         message_available: call.message_available,
+        interpreter_lines: interpreter_lines.iter().map(interpreter_line).collect(),
     }
+}
+
+fn interpreter_line(it: &InterpreterLine) -> api::CallInterpreterLine {
+    let languages = it.languages.iter().map(|it| it.language.clone()).collect();
+    api::CallInterpreterLine { line_id: it.line_id.to_string(), name: it.name.clone(), languages }
 }
 
 fn consultation(it: &ConsultationView) -> api::CallConsultation {
@@ -93,6 +99,9 @@ fn consultation(it: &ConsultationView) -> api::CallConsultation {
         queue_id: text(it.queue_id.as_ref()),
         number: it.number.as_ref().map(|number| number.reveal().to_owned()).unwrap_or_default(),
         since_ms: it.since.0,
+        interpreter_line_id: text(it.interpreter.as_ref().map(|it| &it.line_id)),
+        interpreter_language: text(it.interpreter.as_ref().map(|it| &it.language)),
+        sending_digits: it.sending_digits,
     }
 }
 

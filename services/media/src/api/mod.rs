@@ -1,5 +1,6 @@
 //! The gRPC interface: offers from routing, call control, callbacks, campaigns and previews of prompts.
 
+mod access_codes;
 pub(crate) mod call_control;
 mod call_state;
 pub(crate) mod campaigns;

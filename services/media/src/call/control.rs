@@ -5,6 +5,7 @@ use trunkline_media_rules::{
     Availability, CallControl, CallRefusal, ControlContext, HangUpCause, Input, LegRef, Target,
     dialled_target,
 };
+use trunkline_model::facts::InterpreterLine;
 use trunkline_model::vocabulary::{AgentId, OfferId, Timestamp};
 
 use super::{ContactTask, Fenced, Role};
@@ -105,6 +106,14 @@ impl ContactTask {
                 Ok(())
             }
         }
+    }
+
+    /// The interpreter lines of the contact's company, for the agent that has the caller.
+    pub(super) fn interpreter_lines(&self, agent_id: &AgentId) -> Vec<InterpreterLine> {
+        let company_id = self.engine.company_id().filter(|_| self.engine.talks_with() == Some(agent_id));
+        let lines =
+            |it| Some(self.node.directory.read().company(it, self.node.now())?.interpreter_lines.clone());
+        company_id.and_then(lines).unwrap_or_default()
     }
 
     /// The agent that has the caller, if this is one of its legs.

@@ -65,6 +65,10 @@ impl ContactTask {
                 self.audio.disconnect_bot();
                 self.bot = None;
             }
+            Output::SendDigit { leg, key } => {
+                let leg = self.legs.handle(&Role::Party(leg));
+                leg.inspect(|leg| log_refusal(self.node.plane.send_dtmf(*leg, &[key]), "send a DTMF digit"));
+            }
             Output::Language { language } => self.language = language,
             Output::Note { text } => self.caller_id.note = text,
             Output::ResolveExit { visit, reason, to } => self.again.push_back(match self.node.resolve_destination(&to, self.shown_number()) {

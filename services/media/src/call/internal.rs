@@ -112,7 +112,16 @@ impl InternalTask {
             let ((agent_id, other), leg) = (self.agents_of(party), self.legs.get(&party));
             let call = AgentCall { other_agent_id: Some(other.clone()), ..self.engine.view(party)? };
             let (muted, can_answer) = (leg.is_some_and(Leg::muted), leg.is_some_and(Leg::can_answer));
-            Some((agent_id.clone(), CallSnapshot { contact_id: self.id.clone(), call, muted, can_answer }))
+            Some((
+                agent_id.clone(),
+                CallSnapshot {
+                    contact_id: self.id.clone(),
+                    call,
+                    muted,
+                    can_answer,
+                    interpreter_lines: Vec::new(),
+                },
+            ))
         };
         let snapshots = [Caller, Callee].into_iter().filter_map(snapshot).collect();
         self.publisher.publish(&self.node.agent_calls, &self.outbox, snapshots);

@@ -387,7 +387,9 @@ impl ContactTask {
             }
             let can_answer = self.legs.get(&role).is_some_and(Leg::can_answer);
             let contact_id = self.stream.contact_id.clone();
-            snapshots.push((agent_id, CallSnapshot { contact_id, call, muted, can_answer }));
+            let interpreter_lines = self.interpreter_lines(&agent_id);
+            snapshots
+                .push((agent_id, CallSnapshot { contact_id, call, muted, can_answer, interpreter_lines }));
         }
         self.publisher.publish(&self.node.agent_calls, &self.outbox, snapshots);
     }

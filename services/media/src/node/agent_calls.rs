@@ -7,6 +7,7 @@ use std::collections::BTreeMap;
 use parking_lot::Mutex;
 use tokio::sync::watch;
 use trunkline_media_rules::{AgentCall, CallPhase, CallRole};
+use trunkline_model::facts::InterpreterLine;
 use trunkline_model::vocabulary::{AgentId, ContactId};
 
 use crate::node::inbox::Inbox;
@@ -18,6 +19,8 @@ pub(crate) struct CallSnapshot {
     pub call: AgentCall,
     pub muted: bool,
     pub can_answer: bool,
+    /// The lines that the agent may call.
+    pub interpreter_lines: Vec<InterpreterLine>,
 }
 
 impl CallSnapshot {

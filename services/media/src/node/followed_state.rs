@@ -100,7 +100,7 @@ impl KnownContacts {
 
 impl Fold for KnownContacts {
     const NAME: &'static str = "media-contacts";
-    const VERSION: u32 = 4;
+    const VERSION: u32 = 5;
 
     fn new(_: Cell) -> Self {
         Self::default()

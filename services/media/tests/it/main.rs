@@ -13,6 +13,7 @@ mod config_changes;
 mod external_numbers;
 mod failover;
 mod flows;
+mod interpreters;
 mod lease_lost;
 mod monitoring;
 mod orphans;

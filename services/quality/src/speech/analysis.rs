@@ -21,6 +21,8 @@ pub(super) struct Conversation {
     pub agents: Vec<AgentPart>,
     /// Whether the customer heard a voice bot instead.
     pub with_bot: bool,
+    /// Whether an interpreter shares the agents' channel. `agents` is empty then, because their speech cannot be told apart.
+    interpreted: bool,
     pub holds: Vec<Span>,
     pub pauses: Vec<Span>,
 }
@@ -34,8 +36,10 @@ pub(super) struct AgentPart {
 impl Conversation {
     pub async fn read(port: &Port, key: &RecordingKey) -> Result<Self, Status> {
         let key = key.clone();
-        let (timeline, with_bot, summary) = port
-            .read(move |rows| (key.timeline(rows), key.of_bot(rows), contact(rows, &key.contact_id)))
+        let (timeline, with_bot, interpreted, summary) = port
+            .read(move |rows| {
+                (key.timeline(rows), key.of_bot(rows), key.interpreted(rows), contact(rows, &key.contact_id))
+            })
             .await?;
         let timeline =
             timeline.ok_or_else(|| Status::not_found("the contacts log does not have the recording"))?;
@@ -45,7 +49,7 @@ impl Conversation {
         };
         let (history, mut agents) =
             (summary.map(|it| it.history).unwrap_or_default(), Vec::<AgentPart>::new());
-        for segment in &history.agents {
+        for segment in history.agents.iter().filter(|_| !interpreted) {
             let Some(joined_at) = segment.joined_at else { continue };
             let own = spans(&[(joined_at, segment.ended_at.unwrap_or(timeline.ended_at))]);
             match agents.iter_mut().find(|it| it.agent_id == segment.agent_id) {
@@ -61,7 +65,13 @@ impl Conversation {
                 }
             }
         }
-        Ok(Self { agents, with_bot, holds: spans(&timeline.holds), pauses: spans(&timeline.pauses) })
+        Ok(Self {
+            agents,
+            with_bot,
+            interpreted,
+            holds: spans(&timeline.holds),
+            pauses: spans(&timeline.pauses),
+        })
     }
 
     fn measure(&self, audio: Audio<'_>) -> (Vec<SpeechPart>, SpeechAnalysis) {
@@ -102,11 +112,14 @@ pub(super) fn not_audio() -> Status {
 pub(super) async fn analyse(port: &Port, key: &RecordingKey) -> Result<(), Status> {
     let context = port.context();
     let (conversation, file) = (Conversation::read(port, key).await?, context.speech.files.audio(key).await?);
+    // Card numbers in the interpreter's language would not be masked.
+    let transcribable = !conversation.interpreted;
     let (parts, analysis) =
         blocking(move || Ok(conversation.measure(Audio::from_wav(&file).ok_or_else(not_audio)?))).await?;
     context.speech.files.store(key, RecordingFileKind::Analysis, analysis.encode_to_vec()).await?;
-    let transcript_requested =
-        !context.config.speech.url.is_empty() && transcription::consent(context, key).is_some();
+    let transcript_requested = transcribable
+        && !context.config.speech.url.is_empty()
+        && transcription::consent(context, key).is_some();
     let RecordingKey { company_id, contact_id, recording } = key.clone();
     let analysed =
         QualityFact::RecordingAnalysed { company_id, contact_id, recording, parts, transcript_requested };

@@ -199,7 +199,8 @@ mod tests {
             ("script_state", vec!["completed", "partial"]),
         ];
         let names = NAME_COLUMNS.map(|it| it.0).join(" ");
-        let verbatim = names + " contact_id caller dialled reference subject notes currency term value";
+        let verbatim = names
+            + " contact_id caller dialled reference subject notes currency term value interpreter_languages";
         for what in ExportTable::ALL {
             for language in LANGUAGES {
                 assert_eq!(layout(what, language).shown.gaps(&codes, &verbatim), [""; 0], "{language}");

@@ -12,7 +12,7 @@ const fn column(name: &'static str, kind: Kind) -> Column {
     Column::new(name, kind)
 }
 
-const CONTACTS: [Column; 45] = [
+const CONTACTS: [Column; 47] = [
     column("contact_id", Kind::Text),
     column("arrived_at", Kind::Time),
     column("ended_at", Kind::Time),
@@ -58,6 +58,8 @@ const CONTACTS: [Column; 45] = [
     column("wrap_up_name", Kind::Text),
     column("queue_names", Kind::Text),
     column("agent_names", Kind::Text),
+    column("interpreter_languages", Kind::Text),
+    column("interpreter", Kind::Duration),
 ];
 
 const INTERVALS: [Column; 40] = [
@@ -172,6 +174,7 @@ pub(super) fn contact(it: &ContactRecord, amount: Option<(i64, String)>) -> Vec<
         last => last.map_or("", |visit| visit.outcome.as_str()),
     };
     let about = it.about.as_ref();
+    let interpreted = || it.interpreter_calls.iter().filter(|call| call.joined_at_ms != 0);
     let times = |kind: ResponseKind| it.responses.iter().filter(move |time| time.kind == kind.as_str());
     let total = |kind| {
         times(kind)
@@ -220,6 +223,11 @@ pub(super) fn contact(it: &ContactRecord, amount: Option<(i64, String)>) -> Vec<
         Value::text(&it.completion_result),
         amount.as_ref().map_or(Value::Missing, |(micros, _)| Value::Decimal(*micros)),
         amount.map_or(Value::Missing, |(_, currency)| Value::Text(currency)),
+        joined(interpreted().map(|call| &call.language), " "),
+        interpreted()
+            .map(|call| call.interpreted_ms)
+            .reduce(|sum, ms| sum + ms)
+            .map_or(Value::Missing, Value::Duration),
     ]
 }
 

@@ -6,7 +6,9 @@ use trunkline_model::kernel::{restored, saved};
 use trunkline_model::vocabulary::{ContactEndCause, Millis, Party, PhoneNumber, Timestamp};
 use trunkline_proto::contacts::v1 as wire;
 use trunkline_proto::convert;
-use trunkline_reporting_rules::{ContactEnd, ContactRecord, LeftVoicemail, MessageHistory, PromisedCallback};
+use trunkline_reporting_rules::{
+    CallerTimes, ContactEnd, ContactRecord, LeftVoicemail, MessageHistory, PromisedCallback,
+};
 
 use super::RowError;
 use super::contact_v6::{self, ConversationRow, VisitRow};
@@ -57,6 +59,9 @@ pub struct ContactRow {
     /// In their `Saved` form; empty without any.
     #[prost(bytes = "vec", tag = "32")]
     delayed_replies: Vec<u8>,
+    /// In their `Saved` form; empty without any.
+    #[prost(bytes = "vec", tag = "33")]
+    caller_times: Vec<u8>,
 }
 
 #[derive(Clone, PartialEq, Message)]
@@ -128,6 +133,11 @@ impl From<&ContactRecord> for ContactRow {
             } else {
                 saved(&it.delayed_replies)
             },
+            caller_times: if it.caller_times == CallerTimes::default() {
+                Vec::new()
+            } else {
+                saved(&it.caller_times)
+            },
             completion_result: it.completion_result.map(|it| it.as_str().to_owned()),
             about: it.about.as_ref().and_then(convert::about),
             promised: it.promised.as_ref().map(|it| PromisedRow {
@@ -196,6 +206,10 @@ impl TryFrom<ContactRow> for ContactRecord {
             delayed_replies: match row.delayed_replies.as_slice() {
                 [] => Vec::new(),
                 bytes => restored(bytes).ok_or(RowError::Field("delayed_replies"))?,
+            },
+            caller_times: match row.caller_times.as_slice() {
+                [] => CallerTimes::default(),
+                bytes => restored(bytes).ok_or(RowError::Field("caller_times"))?,
             },
             completion_result: row.completion_result.map(result).transpose()?,
             offers: row.offers.iter().map(|it| it.parse()).collect::<Result<_, _>>()?,

@@ -5,8 +5,8 @@ use trunkline_model::vocabulary::{Channel, PhoneNumber, ResponseKind, ServiceLev
 use trunkline_proto::convert;
 use trunkline_reporting_api::v1 as api;
 use trunkline_reporting_rules::{
-    ContactRecord, ContactWork, Figures, IntervalCell as Cell, LeftVoicemail, ResponseTotals, VisitCounts,
-    WAIT_BOUNDS_SECS, WorkTotals, response_times, stays_with,
+    ContactRecord, ContactWork, Figures, InterpreterCall, IntervalCell as Cell, LeftVoicemail,
+    ResponseTotals, VisitCounts, WAIT_BOUNDS_SECS, WorkTotals, response_times, stays_with,
 };
 
 use crate::rows::party_word;
@@ -202,7 +202,32 @@ pub fn record_answer(record: &ContactRecord, work: &ContactWork) -> api::Contact
         bot_message_count: record.messages.bot_count,
         completion_result: record.completion_result.map_or("", |it| it.as_str()).to_owned(),
         voicemail_ms: record.voicemail.as_ref().map(|it| it.recorded_ms.0),
+        interpreter_calls: record.caller_times.interpreters.iter().map(interpreter_call).collect(),
+        bot_conversations: bot_conversations(record),
     }
+}
+
+fn interpreter_call(it: &InterpreterCall) -> api::InterpreterCall {
+    api::InterpreterCall {
+        line_id: it.line_id.to_string(),
+        language: it.language.clone(),
+        passed_on: it.passed_on,
+        called_at_ms: it.called_at.0,
+        answered_at_ms: it.answered_at.map_or(0, |at| at.0),
+        joined_at_ms: it.joined_at.map_or(0, |at| at.0),
+        ended_at_ms: it.ended_at.map_or(0, |at| at.0),
+        interpreted_ms: it.interpreted_ms().0,
+    }
+}
+
+fn bot_conversations(record: &ContactRecord) -> Vec<api::BotConversation> {
+    let ends = record.caller_times.bots.iter().filter_map(|it| it.end);
+    ends.map(|it| api::BotConversation {
+        outcome: it.outcome.as_str().to_owned(),
+        ended_at_ms: it.at.0,
+        talked_ms: it.talked_ms.0,
+    })
+    .collect()
 }
 
 fn answered_responses(record: &ContactRecord) -> Vec<api::ResponseTime> {

@@ -189,6 +189,13 @@ fn contact_answer(it: &ReportedContact) -> api::ReportedContact {
         wrap_up_code: it.wrap_up_code.clone(),
         slices: slices_answer(&it.slices),
     });
+    let caller_times = it.caller_times.iter().map(|it| api::ReportedCallerTime {
+        activity: it.activity.as_str().to_owned(),
+        queue_id: it.queue_id.to_string(),
+        language: it.language.clone(),
+        passed_on: it.passed_on,
+        slices: slices_answer(&it.slices),
+    });
     api::ReportedContact {
         contact_id: it.contact_id.to_string(),
         arrived_at_ms: it.arrived_at.0,
@@ -199,6 +206,7 @@ fn contact_answer(it: &ReportedContact) -> api::ReportedContact {
         elsewhere: totals_answer(&it.elsewhere),
         queues: queues.collect(),
         work: work.collect(),
+        caller_times: caller_times.collect(),
     }
 }
 

@@ -105,6 +105,7 @@ impl Tenant<'_> {
             | Output::StopRinging(_)
             | Output::Monitor { .. }
             | Output::Consulting { .. }
+            | Output::SendDigit { .. }
             // No flow here has steps.
             | Output::Ask { .. }
             | Output::StartBot { .. }

@@ -17,8 +17,25 @@ macro_rules! ids {
     )*};
 }
 ids!(
-    ItemId, SessionId, AgentId, CompanyId, ContactId, DeviceId, EventId, FlowId, LegId, NodeId, OfferId,
-    QueueId, SkillId, TrunkId, CustomerId, InboxId, MessageId, ThreadId
+    ItemId,
+    SessionId,
+    AgentId,
+    CompanyId,
+    ContactId,
+    DeviceId,
+    EventId,
+    FlowId,
+    LegId,
+    NodeId,
+    OfferId,
+    QueueId,
+    SkillId,
+    TrunkId,
+    CustomerId,
+    InboxId,
+    MessageId,
+    ThreadId,
+    InterpreterLineId
 );
 ids!(
     AbsenceId,

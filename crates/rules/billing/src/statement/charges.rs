@@ -156,7 +156,7 @@ fn add_charge(scope: &PriceScope<'_>, work: &MeasuredWork, charge: &Charge, acco
                 counted -= ms;
             }
         }
-        SectionSource::Report => {}
+        SectionSource::Report | SectionSource::Contacts => {}
     }
     account.add_residual(work.queue_id.as_ref(), counted);
 }

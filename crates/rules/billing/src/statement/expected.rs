@@ -105,6 +105,7 @@ fn pieces(scope: &PriceScope<'_>, contact: &ReportedContact, account: &mut Accou
         at: counted_at(work),
         queue_id: Some(work.queue_id.clone()),
         wrap_up_code: result_of(scope, contact, work).to_owned(),
+        language: String::new(),
         spans: Vec::new(),
         sliced: true,
     };
@@ -216,7 +217,7 @@ fn priced_groups<'a>(scope: &PriceScope<'_>, contact: &'a ReportedContact) -> Ve
     groups
 }
 
-fn per_contact(scope: &PriceScope<'_>) -> bool {
+pub(super) fn per_contact(scope: &PriceScope<'_>) -> bool {
     scope.contract.is_none_or(|it| it.priced_per == PricedPer::Contact)
 }
 
@@ -226,7 +227,7 @@ fn result_of<'a>(scope: &PriceScope<'_>, contact: &'a ReportedContact, work: &'a
 }
 
 /// Why a price does not cover work in this queue with this result; `None` if it does.
-fn left_out(scope: &PriceScope<'_>, queue_id: &QueueId, result: &str) -> Option<RowKind> {
+pub(super) fn left_out(scope: &PriceScope<'_>, queue_id: &QueueId, result: &str) -> Option<RowKind> {
     let (queues, results) = (&scope.price.queues, &scope.price.wrap_up_codes);
     if !queues.is_empty() && !queues.contains(queue_id) {
         return Some(RowKind::OtherQueues);

@@ -6,6 +6,7 @@
 
 mod account;
 mod amounts;
+mod caller_time;
 mod charges;
 mod expected;
 mod rows;
@@ -85,6 +86,8 @@ pub struct StatementSection {
 pub enum SectionSource {
     Report,
     Timesheets,
+    /// The time of the month's contacts with bots or interpreters.
+    Contacts,
     /// Reports do not have the quantity, so nothing is compared.
     Ledger,
 }
@@ -191,6 +194,7 @@ impl SectionSource {
         match self {
             Self::Report => "report",
             Self::Timesheets => "timesheets",
+            Self::Contacts => "contacts",
             Self::Ledger => "ledger",
         }
     }

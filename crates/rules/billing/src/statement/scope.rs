@@ -108,6 +108,7 @@ impl<'a> PriceScope<'a> {
                 SectionSource::Report
             }
             Measure::TeamTime => SectionSource::Timesheets,
+            Measure::BotTime | Measure::InterpreterTime => SectionSource::Contacts,
             _ => SectionSource::Ledger,
         }
     }

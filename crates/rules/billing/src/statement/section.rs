@@ -6,7 +6,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use super::charges::{Accounts, MonthCharges, Suspensions};
 use super::rows::{EntryOrigin, EntrySubject, RowKind, RowSums, StatementEntry};
 use super::scope::{Period, PriceScope};
-use super::{SectionSource, StatementInputs, StatementSection, bounds, charges_work, expected};
+use super::{SectionSource, StatementInputs, StatementSection, bounds, caller_time, charges_work, expected};
 use crate::invoice::InvoiceError;
 use crate::segments::with_margin;
 use crate::tariff::bill::RatingError;
@@ -110,13 +110,15 @@ impl<'a> OpenSection<'a> {
         origin: EntryOrigin<'_>,
         excuse: Option<RowKind>,
     ) {
-        if self.scope.source() != SectionSource::Report {
-            return;
-        }
+        let expect = match self.scope.source() {
+            SectionSource::Report => expected::of_contact,
+            SectionSource::Contacts => caller_time::of_contact,
+            SectionSource::Timesheets | SectionSource::Ledger => return,
+        };
         let mut account = self.accounts.remove(origin.subject).unwrap_or_default();
         (account.began_at, account.queue_id) = (origin.began_at, origin.queue_id.cloned());
         account.excuse = account.excuse.or(excuse);
-        expected::of_contact(&self.scope, contact, &mut account);
+        expect(&self.scope, contact, &mut account);
         account.close(
             origin.subject,
             self.settled_until,
@@ -155,7 +157,9 @@ impl<'a> OpenSection<'a> {
             self.sums.add(RowKind::Unexplained, EntryOrigin::MONTH, listed + removed - total);
         }
         for (subject, mut account) in std::mem::take(&mut self.accounts) {
-            let removed = of_report && account.began_at.is_some() && account.began_at < report.removed_until;
+            let of_contacts = of_report || self.scope.source() == SectionSource::Contacts;
+            let removed =
+                of_contacts && account.began_at.is_some() && account.began_at < report.removed_until;
             account.excuse = account.excuse.or(removed.then_some(RowKind::Retention));
             account.close(&subject, self.settled_until, self.earlier.contains(&subject), &mut self.sums);
         }

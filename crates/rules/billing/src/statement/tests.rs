@@ -1,5 +1,7 @@
 //! The ledger is made from facts by billing's own code. The report's side is written from each story's script.
 
+mod interpreters;
+
 use std::fmt::Write as _;
 
 use expect_test::{Expect, expect};
@@ -149,6 +151,7 @@ impl Story {
                 .map(|it| (id(it.queue), Millis::from_secs(it.talk + it.hold + it.wrap_up)))
                 .collect(),
             work,
+            caller_times: Vec::new(),
         });
         self
     }

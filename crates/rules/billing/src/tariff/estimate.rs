@@ -94,6 +94,7 @@ impl Estimate {
             presumed: false,
             causes: Vec::new(),
             traceparent: String::new(),
+            language: String::new(),
         })
     }
 

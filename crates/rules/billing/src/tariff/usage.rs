@@ -16,6 +16,8 @@ pub struct Usage {
     pub queue_id: Option<QueueId>,
     /// The result of a contact; empty when there is none.
     pub wrap_up_code: String,
+    /// The language of an interpreter's time; empty for other work.
+    pub language: String,
     /// Its activity spans, in order of time.
     pub spans: Vec<WorkSpan>,
     /// False for an entry of an earlier release: see [`MeasuredWork::sliced`](crate::MeasuredWork::sliced).
@@ -57,7 +59,7 @@ pub(crate) fn priced_segments<'a>(
     contact: &'a [Usage],
 ) -> Option<(Timestamp, Vec<&'a Usage>)> {
     if price.measure.timed() {
-        let segments: Vec<&Usage> = contact.iter().filter(|it| it.fits(price)).collect();
+        let segments: Vec<&Usage> = contact.iter().filter(|it| it.charged_by(tariff, price)).collect();
         return Some((segments.first()?.at, segments));
     }
     let by_queue = || tariff.prices.iter().filter(|it| it.measure == price.measure && !it.queues.is_empty());
@@ -90,13 +92,17 @@ impl Usage {
         }
     }
 
-    /// Whether a price applies to work of this kind, queue and result.
+    /// Whether a price applies to work of this kind, queue, result and language.
     pub fn fits(&self, price: &Price) -> bool {
         let kind = match (&self.kind, price.measure) {
             (UsageKind::Contact { served: true } | UsageKind::Written, Measure::ContactTime) => true,
             (
                 UsageKind::Contact { .. } | UsageKind::StandBy,
-                Measure::ContactTime | Measure::AutomatedTime | Measure::BotTime | Measure::OverflowCalls,
+                Measure::ContactTime
+                | Measure::AutomatedTime
+                | Measure::BotTime
+                | Measure::InterpreterTime
+                | Measure::OverflowCalls,
             ) => self.spans.iter().any(|it| counts(&price.activities, it.activity, self.sliced)),
             (UsageKind::Contact { served }, Measure::Contacts | Measure::Results) => *served,
             (UsageKind::Written, Measure::Contacts | Measure::Results | Measure::Messages) => true,
@@ -108,6 +114,14 @@ impl Usage {
         };
         let queue = || self.queue_id.as_ref().is_some_and(|it| price.queues.contains(it));
         let code = || price.wrap_up_codes.contains(&self.wrap_up_code);
-        kind && (price.queues.is_empty() || queue()) && (price.wrap_up_codes.is_empty() || code())
+        kind && (price.queues.is_empty() || queue())
+            && (price.wrap_up_codes.is_empty() || code())
+            && (price.languages.is_empty() || price.languages.contains(&self.language))
+    }
+
+    /// Whether a price fits, and does not leave the work to another one that names its language.
+    pub(crate) fn charged_by(&self, tariff: &Tariff, price: &Price) -> bool {
+        let named = || tariff.prices.iter().any(|it| !it.languages.is_empty() && self.fits(it));
+        self.fits(price) && (self.language.is_empty() || !price.languages.is_empty() || !named())
     }
 }

@@ -57,6 +57,7 @@ fn ledger() -> Ledger {
             sliced: false,
             causes: causes(),
             channel,
+            language: String::new(),
         });
     }
     for author in [MessageAuthor::Customer, MessageAuthor::Agent, MessageAuthor::Bot] {

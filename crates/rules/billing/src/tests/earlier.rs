@@ -94,6 +94,7 @@ fn entries(tariff_from: i64, sliced: bool) -> Ledger {
                     causes: Vec::new(),
                     channel: Channel::Voice,
                     sliced,
+                    language: String::new(),
                 }
             };
             ledger.fold(&pen.write(at, fact));

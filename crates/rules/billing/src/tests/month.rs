@@ -114,6 +114,8 @@ fn without_an_agent() -> Vec<Work> {
         leg_id: id("leg_outside"),
         talked_ms: Millis(30_000),
         by: Party::Caller,
+        interpreter: None,
+        interpreted_ms: Millis::ZERO,
     };
     let message = ContactFact::VoicemailLeft {
         contact_id: contact_id.clone(),

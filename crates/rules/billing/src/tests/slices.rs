@@ -160,6 +160,8 @@ fn an_outage_is_no_talk_with_an_external_number() {
         leg_id: id("leg_outside"),
         talked_ms: Millis(30_000),
         by: Party::Caller,
+        interpreter: None,
+        interpreted_ms: Millis::ZERO,
     };
     let interrupted =
         ContactFact::ConversationInterrupted { contact_id: contact_id.clone(), offer_id: None, since };

@@ -150,5 +150,6 @@ fn of_agent(item_id: ItemId, agent_id: &AgentId, marks: &[&Mark]) -> Option<Work
         presumed: false,
         causes: marks.iter().map(|it| it.event_id.clone()).collect(),
         traceparent: String::new(),
+        language: String::new(),
     })
 }

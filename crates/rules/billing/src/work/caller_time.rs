@@ -1,8 +1,9 @@
-//! A caller's time without an agent: announcements, recording a voicemail, or talking to a voice bot or an external number.
+//! A caller's time without an agent: announcements, recording a voicemail, or talking to an external number. Each conversation with a
+//! voice bot or an interpreter is an item of its own, because it has its own queue and language.
 
 use crate::work::{Work, item_id};
 use trunkline_model::facts::{Activity, ContactFact, FlowOutReason, Meta, Recorded, WorkSpan};
-use trunkline_model::vocabulary::{Channel, CompanyId, ContactId, EventId, QueueId, Timestamp};
+use trunkline_model::vocabulary::{Channel, CompanyId, EventId, QueueId, Timestamp};
 use trunkline_work::Mark;
 
 /// One contact's time without an agent so far.
@@ -21,8 +22,8 @@ pub(crate) struct CallerTime {
 }
 
 impl CallerTime {
-    /// Applies a fact that is not a duplicate.
-    pub fn take(&mut self, event: &Recorded<ContactFact>) {
+    /// Applies a fact that is not a duplicate. Returns the conversation with a bot or an interpreter that it ends, if that is charged.
+    pub fn take(&mut self, event: &Recorded<ContactFact>) -> Option<Work> {
         let at = event.meta.occurred_at;
         match &event.fact {
             ContactFact::ContactArrived { company_id, .. } => self.company_id.clone_from(company_id),
@@ -38,7 +39,23 @@ impl CallerTime {
                 self.began = Some(Mark::of(&event.meta));
             }
             ContactFact::BotEnded { outcome, talked_ms, .. } if outcome.counts_time() => {
-                self.add(Activity::Bot, at - *talked_ms, &event.meta);
+                let mut conversation = self.split_off();
+                conversation.add(Activity::Bot, at - *talked_ms, &event.meta);
+                return conversation.work(event);
+            }
+            // An interruption can end with its conversation, without a fact.
+            ContactFact::OutsideCalled { interpreter: Some(_), .. } => self.outages.clear(),
+            ContactFact::OutsideDisconnected {
+                interpreter: Some(interpreter),
+                interpreted_ms,
+                queue_id,
+                ..
+            } => {
+                let mut conversation = Self { queue_id: Some(queue_id.clone()), ..self.split_off() };
+                conversation.add(Activity::Interpreter, at - *interpreted_ms, &event.meta);
+                conversation.cut_out_outages(at);
+                let work = conversation.work(event).filter(|_| !interpreter.passed_on)?;
+                return Some(Work { language: interpreter.language.clone(), ..work });
             }
             ContactFact::ConversationInterrupted { offer_id: None, since, .. }
                 if self.outages.last().is_none_or(|(_, to)| to.is_some()) =>
@@ -67,6 +84,19 @@ impl CallerTime {
             }
             _ => {}
         }
+        None
+    }
+
+    /// The state for a conversation that is an item of its own.
+    fn split_off(&mut self) -> Self {
+        let (company_id, queue_id) = (self.company_id.clone(), self.queue_id.clone());
+        Self {
+            company_id,
+            queue_id,
+            began: self.began.take(),
+            outages: self.outages.clone(),
+            ..Self::default()
+        }
     }
 
     /// Adds the span that this fact ends. No instant counts twice.
@@ -83,10 +113,7 @@ impl CallerTime {
     /// Cuts the outages out of the conversation that has ended `at`.
     fn cut_out_outages(&mut self, at: Timestamp) {
         let outages = std::mem::take(&mut self.outages);
-        let Some(mut rest) = self
-            .spans
-            .pop_if(|it| it.to == at && !matches!(it.activity, Activity::Automated | Activity::Bot))
-        else {
+        let Some(mut rest) = self.spans.pop_if(|it| it.to == at && it.activity != Activity::Automated) else {
             return;
         };
         let mut parts = Vec::new();
@@ -99,12 +126,17 @@ impl CallerTime {
         self.spans.extend(parts.into_iter().chain([rest]).filter(|it| it.from < it.to));
     }
 
-    /// The accumulated work once the contact has ended; `None` if there is none.
-    pub fn work(self, contact_id: &ContactId, end: &Meta) -> Option<Work> {
+    /// The accumulated work at the end of its contact or conversation; `None` if there is none.
+    pub fn work(self, Recorded { meta: end, fact }: &Recorded<ContactFact>) -> Option<Work> {
+        let contact_id = fact.contact_id();
+        let item_id = match fact {
+            ContactFact::ContactEnded { .. } => item_id('l', contact_id.as_str()),
+            _ => item_id('v', &format!("{contact_id}-{}", end.sequence)),
+        };
         let (began_at, ended_at) = (self.spans.first()?.from, self.spans.last()?.to);
         let (first, last) = self.causes?;
         Some(Work {
-            item_id: item_id('l', contact_id.as_str())?,
+            item_id: item_id?,
             unit: None,
             company_id: Some(self.company_id?),
             agent_id: None,
@@ -115,6 +147,7 @@ impl CallerTime {
             activities: self.spans,
             queue_id: self.queue_id,
             wrap_up_code: String::new(),
+            language: String::new(),
             channel: Channel::Voice,
             piece: None,
             connected_at: None,

@@ -52,7 +52,8 @@ impl Meter {
         self.agent_time.log_behind(cell)
     }
 
-    /// The message, its update or the exemption of a fact, or the caller's time without an agent once the contact ends.
+    /// The message, its update or the exemption of a fact, the conversation with a bot or an interpreter that it ends, or the caller's
+    /// other time without an agent once the contact ends.
     fn work_without_agent(&mut self, event: &Recorded<ContactFact>) -> Option<Work> {
         if event.fact.may_follow_end() {
             return delivery::of_reply(event);
@@ -63,11 +64,10 @@ impl Meter {
             return None;
         }
         *sequence = event.meta.sequence;
-        caller.take(event);
+        let conversation = caller.take(event);
         match event.fact {
-            ContactFact::ContactEnded { .. } => {
-                self.callers.remove(contact_id)?.1.work(contact_id, &event.meta)
-            }
+            _ if conversation.is_some() => conversation,
+            ContactFact::ContactEnded { .. } => self.callers.remove(contact_id)?.1.work(event),
             ContactFact::ContactClosedUnanswered { .. } => exemption::work_of(event),
             _ => message::work_of(event),
         }

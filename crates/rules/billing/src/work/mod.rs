@@ -44,6 +44,8 @@ pub struct Work {
     pub queue_id: Option<QueueId>,
     /// The wrap-up code that the agent chose; empty if none.
     pub wrap_up_code: String,
+    /// The language of an interpreter's time; empty for other work.
+    pub language: String,
     /// The contact's channel; a call if there is no contact.
     pub channel: Channel,
     /// Set only for what takes no time.
@@ -120,6 +122,7 @@ impl Work {
             activities: Vec::new(),
             queue_id: Some(queue_id.clone()),
             wrap_up_code: String::new(),
+            language: String::new(),
             channel: Channel::Voice,
             piece: Some(piece),
             began_at: meta.occurred_at,

@@ -4,7 +4,8 @@ use crate::work::{Contradiction, Work};
 use trunkline_model::kernel::Saved;
 use trunkline_model::saved_choices;
 
-/// Only work with a unit waits for a price, and a message or an attempt has none. So `piece` is no part of this form.
+/// Only work with a unit waits for a price, and a message, an attempt or an interpreter's time has none. So `piece` and `language`
+/// are no part of this form.
 impl Saved for Work {
     fn save(&self, out: &mut Vec<u8>) {
         let Self {
@@ -27,6 +28,7 @@ impl Saved for Work {
             connected_at,
             presumed,
             piece: _,
+            language: _,
         } = self;
         item_id.save(out);
         unit.save(out);
@@ -67,6 +69,7 @@ impl Saved for Work {
             channel: Saved::restore(input)?,
             connected_at: Saved::restore(input)?,
             presumed: Saved::restore(input)?,
+            language: String::new(),
             piece: None,
         })
     }

@@ -1,5 +1,7 @@
 //! Rules for webhooks and screen pops.
 
+mod interpreters;
+
 use std::collections::BTreeMap;
 
 use super::Check;
@@ -12,6 +14,7 @@ const URL_LEN_MAX: usize = 2_000;
 
 impl Check<'_> {
     pub(super) fn integrations(&mut self) {
+        self.interpreter_lines();
         let mut seen = BTreeMap::new();
         for placed in &self.wanted.companies {
             let (path, webhooks) = (format!("{}.webhooks", placed.path), &placed.wanted.webhooks);

@@ -99,6 +99,14 @@ impl Check<'_> {
         if price.activities.iter().any(|it| (*it == Activity::Bot) != of_bots) {
             self.problem(format!("{path}.counts"), "only bot_time counts bot, and it counts nothing else");
         }
+        let of_interpreters = price.measure == Measure::InterpreterTime;
+        if price.activities.iter().any(|it| (*it == Activity::Interpreter) != of_interpreters) {
+            self.problem(
+                format!("{path}.counts"),
+                "only interpreter_time counts interpreter, and it counts nothing else",
+            );
+        }
+        self.price_languages(path, price);
         let of_contacts = !matches!(price.measure, Measure::TeamTime | Measure::Passed);
         let restricted = !price.queues.is_empty() || !price.wrap_up_codes.is_empty();
         if restricted && !of_contacts {

@@ -78,6 +78,19 @@ pub(super) fn invoicing_text(it: &Invoicing) -> String {
     )
 }
 
+pub(super) fn interpreter_text(it: &trunkline_model::facts::InterpreterLine) -> String {
+    let languages: Vec<String> = it
+        .languages
+        .iter()
+        .map(|it| format!("{} {}", it.language, it.digits).trim_end().to_owned())
+        .collect();
+    let trunk = it.trunk_id.as_ref().map(|it| format!(" through {it}")).unwrap_or_default();
+    let digits = if it.digits.is_empty() { String::new() } else { format!(" with `{}`", it.digits) };
+    let passed_on = if it.passed_on { ", passed on" } else { "" };
+    let (number, languages) = (it.number.reveal(), languages.join(" and "));
+    format!("{} `{}`: {number}{trunk}{digits} for {languages}{passed_on}", it.line_id, it.name)
+}
+
 pub(super) fn webhook_text(it: &trunkline_model::facts::Webhook) -> String {
     let name = if it.name.is_empty() { String::new() } else { format!(" ({})", it.name) };
     let what = match &it.bitrix24 {

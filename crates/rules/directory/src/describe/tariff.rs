@@ -64,6 +64,7 @@ fn price_text(it: &Price) -> String {
     let queues: Vec<String> = it.queues.iter().map(ToString::to_string).collect();
     say(!queues.is_empty(), format!("of {}", queues.join(" and ")));
     say(!it.wrap_up_codes.is_empty(), format!("with {}", it.wrap_up_codes.join(" or ")));
+    say(!it.languages.is_empty(), format!("for {}", it.languages.join(" and ")));
     let most =
         if it.short_count_max == 0 { String::new() } else { format!(", {} a month", it.short_count_max) };
     say(it.short_ms != Millis::ZERO, format!("shorter than {} free{most}", span_text(it.short_ms)));

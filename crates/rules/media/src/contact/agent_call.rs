@@ -6,7 +6,7 @@ use super::{Contact, Phase};
 use crate::input::{Offer, RecordingAction};
 use crate::offer_leg::{LegState, OfferLeg};
 use crate::output::LegRef;
-use trunkline_model::facts::AnsweredBy;
+use trunkline_model::facts::{AnsweredBy, Interpreter};
 use trunkline_model::vocabulary::{AgentId, MonitorMode, Party, PhoneNumber, QueueId, Timestamp};
 
 #[derive(Debug, Clone, PartialEq, Eq)]
@@ -56,6 +56,9 @@ pub struct ConsultationView {
     pub queue_id: Option<QueueId>,
     pub number: Option<PhoneNumber>,
     pub since: Timestamp,
+    pub interpreter: Option<Box<Interpreter>>,
+    /// The interpreter line has answered, and gets its access codes.
+    pub sending_digits: bool,
 }
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -94,6 +97,7 @@ impl Consultation {
         let with_caller = if self.second_line { !phone_hold } else { self.swapped };
         let (phase, since) = match self.stage {
             Stage::Ringing => (ConsultationPhase::Ringing, self.called_at),
+            _ if self.sends_digits() => (ConsultationPhase::Ringing, self.called_at),
             Stage::Consulting(since) if with_caller => (ConsultationPhase::Held, since),
             Stage::Consulting(since) => (ConsultationPhase::Talking, since),
             Stage::Joined(since) => (ConsultationPhase::Conference, since),
@@ -108,6 +112,8 @@ impl Consultation {
             queue_id: self.queue().map(|it| it.queue_id.clone()),
             number,
             since,
+            interpreter: self.interpreter.as_ref().map(|it| it.interpreter.clone()),
+            sending_digits: self.sends_digits(),
         }
     }
 }

@@ -49,8 +49,11 @@ impl Contact {
         self.change_line(now, |line| (line.desk_hold, line.inherited) = (held, false));
     }
 
-    /// An agent's leg broke. With a third party on the call, that counts as a hang-up.
+    /// An agent's leg broke. With a third party on the call, that counts as a hang-up. An interpreter is hung up on instead.
     pub(super) fn device_lost(&mut self, now: Timestamp, offer_id: &OfferId, may_return: bool) {
+        if self.has_interpreter(Some(offer_id)) {
+            self.cancel_consultation(now, Party::System);
+        }
         let agent_id = match &self.phase {
             Phase::Talking { offer, consultation: None, .. } if offer.offer_id == *offer_id => {
                 offer.agent_id.clone()

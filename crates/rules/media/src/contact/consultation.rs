@@ -1,9 +1,13 @@
 //! Consultation: an agent calls a colleague, a queue or an external number while the caller waits. The agent may then swap
 //! between the two, start a three-way conference, complete a warm transfer (`transfer.rs`), or return to the caller.
 
+mod interpreter;
+
+use self::interpreter::InterpreterLeg;
+pub use self::interpreter::InterpreterRequest;
 use super::callback::QueuePlace;
 use super::{Call, Contact, Phase, Timer};
-use crate::input::{CallSignal, ConsultedParty, Offer, QueueTerms, Service};
+use crate::input::{CallSignal, ConsultedParty, InterpreterCall, Offer, QueueTerms, Service};
 use crate::offer_leg::release;
 use crate::output::{Endpoint, LegRef, Output};
 use crate::ring_group::RingGroup;
@@ -33,6 +37,8 @@ pub(super) struct Consultation {
     pub swapped: bool,
     /// The agent's phone placed the consultation as a second call.
     pub second_line: bool,
+    /// Set when the number is an interpreter line.
+    pub interpreter: Option<InterpreterLeg>,
 }
 
 #[derive(Debug)]
@@ -70,6 +76,7 @@ impl Consultation {
             takes_over,
             swapped: false,
             second_line: false,
+            interpreter: None,
         })
     }
 
@@ -187,7 +194,15 @@ impl Contact {
         else {
             return;
         };
-        let (mut dial, mut wait_max) = (None, RING_TIME_MAX);
+        let (mut dial, mut wait_max, mut interpreter_leg) = (None, RING_TIME_MAX, None);
+        let (contact_id, company_id) = (call.contact_id.clone(), place.service.company_id.clone());
+        let call_number = |leg_id: LegId, number: PhoneNumber, trunk_id, interpreter| {
+            // The company's number is shown: the consulted party may call back there.
+            let to = Endpoint::Number { number: number.clone(), trunk_id, forwarded: false };
+            dial = Some(Output::Dial { leg: LegRef::External(leg_id.clone()), leg_id: leg_id.clone(), to });
+            let target = ConsultationTarget::Number { leg_id: leg_id.clone(), number: number.clone() };
+            (ContactFact::OutsideCalled { contact_id, company_id, leg_id, number, interpreter }, target)
+        };
         let (fact, target) = match target {
             ConsultedParty::Agent(colleague_id) => {
                 call.request_colleague(place, offer, Some(colleague_id), None, false)
@@ -196,18 +211,19 @@ impl Contact {
                 wait_max = QUEUE_WAIT_MAX;
                 call.request_colleague(place, offer, None, Some(queue), false)
             }
-            ConsultedParty::Number { leg_id, number } => {
-                let (contact_id, company_id) = (call.contact_id.clone(), place.service.company_id.clone());
-                // The company's number is shown: the consulted party may call back there.
-                let to = Endpoint::Number { number: number.clone(), trunk_id: None, forwarded: false };
-                dial =
-                    Some(Output::Dial { leg: LegRef::External(leg_id.clone()), leg_id: leg_id.clone(), to });
-                let (called, to) = (leg_id.clone(), number.clone());
-                let fact = ContactFact::OutsideCalled { contact_id, company_id, leg_id: called, number: to };
-                (fact, ConsultationTarget::Number { leg_id, number })
+            ConsultedParty::Number { leg_id, number } => call_number(leg_id, number, None, None),
+            ConsultedParty::Interpreter(line) => {
+                let InterpreterCall { leg_id, number, trunk_id, digits, interpreter } = *line;
+                let interpreter = Box::new(interpreter);
+                interpreter_leg = Some(InterpreterLeg {
+                    interpreter: interpreter.clone(),
+                    digits: Some(digits),
+                    joined_at: None,
+                });
+                call_number(leg_id, number, trunk_id, Some(interpreter))
             }
         };
-        *consultation = Some(Consultation::new(target, now, false));
+        consultation.insert(Consultation::new(target, now, false)).interpreter = interpreter_leg;
         let effects = [
             Output::Connect(Vec::new()),
             Output::Music { class: place.service.music.clone() },
@@ -227,7 +243,7 @@ impl Contact {
 
     /// The agent alternates between the caller and the consulted party. The other one hears music.
     pub(super) fn swap(&mut self, now: Timestamp) {
-        let talks = |it: &Consultation| matches!(it.stage, Stage::Consulting(_));
+        let talks = |it: &Consultation| matches!(it.stage, Stage::Consulting(_)) && !it.sends_digits();
         if !matches!(&self.phase, Phase::Talking { consultation: Some(it), .. } if talks(it)) {
             return;
         }
@@ -318,10 +334,16 @@ impl Contact {
                     rang_ms: now.since(consultation.called_at),
                     dialog: None,
                 };
-                let lines = vec![LegRef::Agent(offer.offer_id.clone()), LegRef::External(called.clone())];
+                let agent = LegRef::Agent(offer.offer_id.clone());
+                // Ringing also replaces the carrier's early media, through which the agent would hear the access codes.
+                let audio = match consultation.sends_digits() {
+                    true => Output::Ringback(agent),
+                    false => Output::Connect(vec![agent, LegRef::External(called.clone())]),
+                };
                 self.timers.cancel(&Timer::ConsultationLimit);
                 self.record(now, vec![connected]);
-                self.outputs.push_back(Output::Connect(lines));
+                self.outputs.push_back(audio);
+                self.send_next_digit(now);
             }
             (CallSignal::Failed(reason), Stage::Ringing) => self.consultation_failed(now, reason),
             (CallSignal::HungUp, Stage::Consulting(_) | Stage::Joined(_)) => {
@@ -355,6 +377,7 @@ impl Contact {
             }
         }
         self.timers.cancel(&Timer::ConsultationLimit);
+        self.timers.cancel(&Timer::NextDigit);
         self.record(now, facts);
         self.outputs.extend(effects);
         if !parted {
@@ -425,7 +448,10 @@ impl Contact {
                 (vec![failed], vec![Output::hang_up(LegRef::External(leg_id))])
             }
             (ConsultationTarget::Number { leg_id, .. }, Stage::Consulting(since) | Stage::Joined(since)) => {
+                let joined_at = consultation.interpreter.as_ref().and_then(|it| it.joined_at);
                 let disconnected = ContactFact::OutsideDisconnected {
+                    interpreter: consultation.interpreter.map(|it| it.interpreter),
+                    interpreted_ms: joined_at.map_or(Millis::ZERO, |at| now.since(at)),
                     contact_id,
                     company_id: service.company_id.clone(),
                     queue_id: service.queue.queue_id.clone(),
@@ -442,8 +468,11 @@ impl Contact {
 
     /// All three hear each other.
     pub(super) fn join(&mut self, now: Timestamp) {
-        if self.consults() == Some(true) {
-            self.desk_hold(now, false);
+        match &self.phase {
+            Phase::Talking { consultation: Some(it), .. } if it.answered() && !it.sends_digits() => {
+                self.desk_hold(now, false);
+            }
+            _ => return,
         }
         let Phase::Talking { place, offer, held_by, consultation: Some(consultation), .. } = &mut self.phase
         else {
@@ -461,6 +490,7 @@ impl Contact {
         };
         // An external number's time counts from its answer; a colleague's talk with the caller counts from now.
         consultation.stage = Stage::Joined(if theirs.is_some() { now } else { since });
+        consultation.interpreter.iter_mut().for_each(|it| it.joined_at = Some(now));
         let joined = self.call.as_ref().map(|call| ContactFact::ContactJoined {
             contact_id: call.contact_id.clone(),
             company_id: place.service.company_id.clone(),

@@ -2,7 +2,7 @@
 //! REFER, second call or feature code).
 
 use super::agent_call::{AgentCall, CallPhase, CallRole, ConsultationPhase};
-use super::consultation::TRANSFER_WAIT_MAX;
+use super::consultation::{InterpreterRequest, TRANSFER_WAIT_MAX};
 use super::{Contact, Phase};
 use crate::dialling::Availability;
 use crate::input::{
@@ -37,6 +37,7 @@ pub enum CallControl {
     },
     /// Calls a third party while the caller waits.
     Consult(Target),
+    CallInterpreter(Box<InterpreterRequest>),
     /// Alternates between the caller and the consulted party.
     Swap,
     /// Lets all three talk.
@@ -133,11 +134,14 @@ impl Contact {
                 let (to, owner) = self.transfer_destination(agent_id, &target, context)?;
                 Ok(Input::Transfer(Box::new(Transfer { target, to, owner, note })))
             }
-            CallControl::Consult(target) => match self.own_call(agent_id)?.phase {
-                CallPhase::Reconnecting(_) => Err(CallRefusal::NoConversation),
-                _ if self.consults().is_some() => Err(CallRefusal::Consults),
-                _ => self.consulted_party(agent_id, target, context).map(Input::Consult),
-            },
+            CallControl::Consult(target) => {
+                self.may_consult(agent_id)?;
+                self.consulted_party(agent_id, target, context).map(Input::Consult)
+            }
+            CallControl::CallInterpreter(request) => {
+                self.may_consult(agent_id)?;
+                self.interpreter_call(*request, context).map(Input::Consult)
+            }
             CallControl::Swap => match consultation(self.own_call(agent_id)?)? {
                 ConsultationPhase::Ringing | ConsultationPhase::Conference => {
                     Err(CallRefusal::NoConsultation)
@@ -149,9 +153,10 @@ impl Contact {
                 ConsultationPhase::Ringing => Err(CallRefusal::NoConsultation),
                 _ => Ok(Input::Conference),
             },
-            CallControl::CompleteTransfer => {
-                consultation(self.own_call(agent_id)?).map(|_| Input::CompleteTransfer)
-            }
+            CallControl::CompleteTransfer => match consultation(self.own_call(agent_id)?)? {
+                _ if self.has_interpreter(None) => Err(CallRefusal::Interpreter),
+                _ => Ok(Input::CompleteTransfer),
+            },
             CallControl::CancelConsultation => {
                 consultation(self.own_call(agent_id)?).map(|_| Input::CancelConsultation)
             }
@@ -171,6 +176,14 @@ impl Contact {
         self.held_by(agent_id).ok_or(CallRefusal::NotTheirs)?;
         let call = self.agent_call(agent_id).map(|(_, call)| call);
         call.filter(|it| it.role == CallRole::Agent).ok_or(CallRefusal::NotTheirs)
+    }
+
+    fn may_consult(&self, agent_id: &AgentId) -> Result<(), CallRefusal> {
+        match self.own_call(agent_id)?.phase {
+            CallPhase::Reconnecting(_) => Err(CallRefusal::NoConversation),
+            _ if self.consults().is_some() => Err(CallRefusal::Consults),
+            _ => Ok(()),
+        }
     }
 
     /// Where a blind transfer leads, and the colleague that is offered the caller first. A busy colleague is waited for.

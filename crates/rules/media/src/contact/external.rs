@@ -5,7 +5,7 @@ use super::{Contact, End, Phase, Timer};
 use crate::input::{CallSignal, ExternalNumber};
 use crate::output::{Endpoint, LegRef, Output};
 use trunkline_model::facts::{CallFailure, ContactFact};
-use trunkline_model::vocabulary::{ContactEndCause, LegId, Party, Timestamp};
+use trunkline_model::vocabulary::{ContactEndCause, LegId, Millis, Party, Timestamp};
 
 /// How far the call has come.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -32,6 +32,7 @@ impl Contact {
             company_id: place.service.company_id.clone(),
             leg_id: leg_id.clone(),
             number: number.clone(),
+            interpreter: None,
         });
         self.record(now, facts);
         self.timers.set(Timer::RingLimit, now + ring_ms);
@@ -119,6 +120,8 @@ impl Contact {
                     leg_id,
                     talked_ms: now.since(since),
                     by,
+                    interpreter: None,
+                    interpreted_ms: Millis::ZERO,
                 };
                 (vec![disconnected], std::iter::once(Output::Connect(Vec::new())).chain(hang_up).collect())
             }

@@ -30,7 +30,7 @@ use self::attempt::Attempt;
 use self::call::Call;
 use self::callback::{QueuePlace, WaitingAgent};
 use self::consultation::Consultation;
-pub use self::consultation::TRANSFER_WAIT_MAX;
+pub use self::consultation::{InterpreterRequest, TRANSFER_WAIT_MAX};
 pub use self::control::{CallControl, ControlContext};
 pub use self::conversation::PAUSE_MAX;
 pub use self::exits::REFUSED;
@@ -174,6 +174,7 @@ enum Timer {
     RingLimit,
     VoicemailLimit,
     ConsultationLimit,
+    NextDigit,
     Reconnect,
     KeptRinging(AgentId),
     Step,
@@ -208,6 +209,7 @@ impl Engine for Contact {
                 Timer::CallBack => self.callback_due(now),
                 Timer::VoicemailLimit => self.voicemail_over(now),
                 Timer::ConsultationLimit => self.consultation_failed(now, CallFailure::Unanswered),
+                Timer::NextDigit => self.send_next_digit(now),
                 Timer::Reconnect => self.requeue_caller(now),
                 Timer::KeptRinging(agent_id) => self.outputs.push_back(Output::StopRinging(agent_id)),
                 Timer::Step => self.step_timed_out(now),
@@ -362,6 +364,7 @@ impl Contact {
             Timer::Answer
             | Timer::Announcement
             | Timer::CallBack
+            | Timer::NextDigit
             | Timer::VoicemailLimit
             | Timer::Greeting
             | Timer::AgentWait => false,

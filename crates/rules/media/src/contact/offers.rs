@@ -243,6 +243,7 @@ impl Contact {
 
     pub(super) fn agent_bye(&mut self, now: Timestamp, offer_id: &OfferId) {
         match &self.phase {
+            _ if self.has_interpreter(Some(offer_id)) => self.leave_interpreter(now, offer_id),
             // The caller stays with the consulted party.
             Phase::Talking { offer, consultation: Some(consultation), .. }
                 if offer.offer_id == *offer_id && consultation.answered() =>

@@ -91,6 +91,7 @@ impl Contact {
     /// Completes a warm transfer: the caller stays with the consulted party.
     pub(super) fn complete_transfer(&mut self, now: Timestamp) {
         match self.consults() {
+            _ if self.has_interpreter(None) => return,
             Some(true) => self.join(now),
             Some(false) => return self.transfer_while_ringing(now),
             None => return,

@@ -7,7 +7,9 @@ use super::contact_legs::ContactLegs;
 use crate::input::Voicemail;
 use trunkline_directory_rules::Directory;
 use trunkline_model::contact::PersonalMap;
-use trunkline_model::facts::{About, BotOutcome, CallFailure, ContactFact, FlowOutReason, Recorded};
+use trunkline_model::facts::{
+    About, BotOutcome, CallFailure, ContactFact, FlowOutReason, Interpreter, Recorded,
+};
 use trunkline_model::kernel::Projection;
 use trunkline_model::vocabulary::{
     AgentId, Cell, Channel, CompanyId, ContactEndCause, ContactId, EventId, FlowId, LegId, Millis, NodeId,
@@ -94,6 +96,8 @@ pub(super) struct ExternalLeg {
     pub since: Timestamp,
     /// The company, queue and visit that the caller came from. `None` while the number rings.
     pub connected: Option<(CompanyId, QueueId, u32)>,
+    interpreter: Option<Interpreter>,
+    joined_at: Option<Timestamp>,
 }
 
 #[derive(Debug, Clone, PartialEq, Eq)]
@@ -245,7 +249,14 @@ impl LiveContact {
             });
         }
         match &self.external {
-            Some(ExternalLeg { leg_id, since, connected: Some((company_id, queue_id, visit)) }) => {
+            Some(ExternalLeg {
+                leg_id,
+                since,
+                connected: Some((company_id, queue_id, visit)),
+                interpreter,
+                joined_at,
+            }) => {
+                let joined_at = joined_at.filter(|_| interpreter.is_some());
                 facts.push(ContactFact::OutsideDisconnected {
                     contact_id: contact_id.clone(),
                     company_id: company_id.clone(),
@@ -254,14 +265,18 @@ impl LiveContact {
                     leg_id: leg_id.clone(),
                     talked_ms: at.since(*since),
                     by: Party::System,
+                    interpreter: interpreter.clone().map(Box::new),
+                    interpreted_ms: joined_at.map_or(Millis::ZERO, |since| at.since(since)),
                 });
             }
-            Some(ExternalLeg { leg_id, since, connected: None }) => facts.push(ContactFact::OutsideFailed {
-                contact_id: contact_id.clone(),
-                leg_id: leg_id.clone(),
-                reason: CallFailure::TakenBack,
-                rang_ms: at.since(*since),
-            }),
+            Some(ExternalLeg { leg_id, since, connected: None, .. }) => {
+                facts.push(ContactFact::OutsideFailed {
+                    contact_id: contact_id.clone(),
+                    leg_id: leg_id.clone(),
+                    reason: CallFailure::TakenBack,
+                    rang_ms: at.since(*since),
+                })
+            }
             None => {}
         }
         facts
@@ -403,15 +418,21 @@ impl Projection for LiveContacts {
                     missed_count: 0,
                 });
             }
-            ContactFact::OutsideCalled { leg_id, .. } => {
-                let (leg_id, since) = (leg_id.clone(), meta.occurred_at);
-                live.external = Some(ExternalLeg { leg_id, since, connected: None });
+            ContactFact::OutsideCalled { leg_id, interpreter, .. } => {
+                let (leg_id, since, interpreter) =
+                    (leg_id.clone(), meta.occurred_at, interpreter.as_deref().cloned());
+                live.external =
+                    Some(ExternalLeg { leg_id, since, connected: None, interpreter, joined_at: None });
             }
             ContactFact::OutsideConnected { company_id, queue_id, visit, leg_id, .. } => {
                 live.kept = None;
                 let connected = Some((company_id.clone(), queue_id.clone(), *visit));
                 let (leg_id, since) = (leg_id.clone(), meta.occurred_at);
-                live.external = Some(ExternalLeg { leg_id, since, connected });
+                let interpreter = live.external.take().and_then(|it| it.interpreter);
+                live.external = Some(ExternalLeg { leg_id, since, connected, interpreter, joined_at: None });
+            }
+            ContactFact::ContactJoined { offer_id: None, .. } => {
+                live.external.iter_mut().for_each(|it| it.joined_at = Some(meta.occurred_at));
             }
             ContactFact::OutsideFailed { .. } | ContactFact::OutsideDisconnected { .. } => {
                 live.external = None;
@@ -506,6 +527,6 @@ trunkline_model::saved_records! {
     }
     PendingCallback { flow_id, queue_id, visit, enqueued_at, promise, promised_at, called_count, missed_count }
     Visit { company_id, queue_id, number, since }
-    ExternalLeg { leg_id, since, connected }
+    ExternalLeg { leg_id, since, connected, interpreter, joined_at }
     Talk { company_id, queue_id, offer_id, agent_id, since }
 }

@@ -7,6 +7,7 @@ mod consultation;
 mod control;
 mod external;
 mod failover;
+mod interpreters;
 mod interruptions;
 mod ivr;
 mod machines;
@@ -106,6 +107,8 @@ fn short(text: &str) -> String {
         ", caller_absent: false",
         ", due_at: None",
         ", dialog: None",
+        ", interpreter: None, interpreted_ms: 0ms",
+        ", interpreter: None",
         ", owner: None",
         ", taken_over: false",
         ", language: \"\"",

@@ -181,6 +181,7 @@ pub(crate) fn input() -> impl Strategy<Value = Input> {
         4 => (n.clone(), 2u32..4, 0i64..40_000).prop_map(|(n, visit, at)| crate::tests::consultation::offer_in(visit, n, at)),
         3 => prop_oneof![
             1 => Just(ConsultedParty::Queue(Box::new(service().queue))),
+            2 => prop::sample::select(&["", "1", ",2"][..]).prop_map(crate::tests::interpreters::line),
             2 => Just(ConsultedParty::Agent("agt_ben".parse().unwrap())),
             1 => Just(ConsultedParty::Number {
                 leg_id: "leg_outside".parse().unwrap(),
@@ -217,6 +218,8 @@ pub(crate) struct Story {
     consulting: Option<bool>,
     /// An external number rings (`false`) or talks to the caller (`true`).
     outside: Option<bool>,
+    /// Whether the last external number was an interpreter line.
+    interpreter: bool,
     said: Option<String>,
     with_bot: bool,
     /// Whether the caller left a message.
@@ -316,14 +319,24 @@ impl Story {
                 assert_eq!((self.visit_open, *visit), (false, self.visits));
                 assert!(!std::mem::replace(&mut self.message, true), "one message at most");
             }
-            ContactFact::OutsideCalled { .. } => {
+            ContactFact::OutsideCalled { interpreter, .. } => {
                 assert!(!self.visit_open && self.outside.replace(false).is_none());
+                self.interpreter = interpreter.is_some();
             }
             ContactFact::OutsideConnected { visit, .. } => {
                 assert_eq!((self.outside.replace(true), *visit), (Some(false), self.visits));
             }
             ContactFact::OutsideFailed { .. } => assert_eq!(self.outside.take(), Some(false)),
-            ContactFact::OutsideDisconnected { .. } => assert_eq!(self.outside.take(), Some(true)),
+            ContactFact::OutsideDisconnected { interpreter, interpreted_ms, talked_ms, .. } => {
+                assert_eq!((self.outside.take(), interpreter.is_some()), (Some(true), self.interpreter));
+                assert!((Millis::ZERO..=*talked_ms).contains(interpreted_ms), "{fact:?}");
+            }
+            ContactFact::ContactTransferred { .. } => {
+                assert!(
+                    !(self.interpreter && self.outside.is_some()),
+                    "the caller is left with an interpreter"
+                );
+            }
             ContactFact::PromptStarted { prompt, .. } => {
                 assert_eq!(self.said.replace(prompt.clone()), None, "one at a time");
                 assert!(self.talking.is_empty() && self.outside.is_none());

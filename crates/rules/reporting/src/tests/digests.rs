@@ -95,6 +95,7 @@ fn record(nth: usize) -> ContactRecord {
             by,
             sip_status: set.then_some(486),
         }),
+        caller_times: Default::default(),
     }
 }
 

@@ -30,7 +30,7 @@ pub fn handled_totals(
     (counted, elsewhere)
 }
 
-/// A contact with its `work` as reports count it; `None` if no agent has worked on it. `finished` says that all its work is over.
+/// A contact with its `work` as reports count it; `None` if no agent or bot has worked on it. `finished` says that all its work is over.
 pub fn reported_contact(
     record: &ContactRecord,
     (work, finished): (&ContactWork, bool),
@@ -58,7 +58,11 @@ pub fn reported_contact(
     };
     let mut offers: Vec<ReportedWork> = work.offers.iter().filter_map(accepted).collect();
     offers.sort_by_key(|it| it.accepted_at);
-    let worked = !offers.is_empty() || !finished || [counted, elsewhere] != [HandledTotals::default(); 2];
+    let caller_times = record.caller_times.reported();
+    let worked = !offers.is_empty()
+        || !caller_times.is_empty()
+        || !finished
+        || [counted, elsewhere] != [HandledTotals::default(); 2];
     worked.then(|| ReportedContact {
         contact_id: record.contact_id.clone(),
         arrived_at: record.arrived_at,
@@ -69,6 +73,7 @@ pub fn reported_contact(
         elsewhere,
         queues: queues.into_iter().filter(|(_, ms)| *ms != Millis::ZERO).collect(),
         work: offers,
+        caller_times,
     })
 }
 

@@ -21,6 +21,7 @@ pub(super) fn statement(it: &Statement, language: Language) -> GetReconciliation
             (SectionSource::Report, true) => "talk, hold and wrap-up in the report",
             (SectionSource::Report, false) => "contacts handled in the report",
             (SectionSource::Timesheets, _) => "the team's signed-in time in the timesheets",
+            (SectionSource::Contacts, _) => "the time on the month's contacts",
             (SectionSource::Ledger, _) => "counted items; reports do not have them",
         };
         let mut rows: Vec<ReconciliationRow> = it.rows.iter().map(|each| row(each, it.timed)).collect();

@@ -4,6 +4,7 @@ use std::str::FromStr;
 
 use tokio::runtime::Handle;
 use tonic::{Status, Streaming};
+use trunkline_model::facts::Activity;
 use trunkline_model::vocabulary::{Channel, IdError, Millis, Timestamp};
 use trunkline_reporting_api::v1::reported_work_service_client::ReportedWorkServiceClient;
 use trunkline_reporting_api::v1::{self as api, ListReportedWorkRequest, ListReportedWorkResponse};
@@ -11,7 +12,8 @@ use trunkline_runtime::deadline;
 use trunkline_runtime::grpc::{DEADLINE_DEFAULT, REQUEST_TIME_MAX};
 use trunkline_runtime_host::owner_client::OwnerClient;
 use trunkline_work::{
-    HandledTotals, ReportedAgent, ReportedContact, ReportedMonth, ReportedWork, WorkActivity, WorkSlice,
+    HandledTotals, ReportedAgent, ReportedCallerTime, ReportedContact, ReportedMonth, ReportedWork,
+    WorkActivity, WorkSlice,
 };
 
 /// The contacts of a month. Iterating blocks, and ends early on an error, which [`ReportedContacts::finish`] returns.
@@ -100,6 +102,16 @@ fn contact(it: api::ReportedContact) -> Result<ReportedContact, Status> {
             wrap_up_code: it.wrap_up_code,
         })
     };
+    let caller_time = |it: api::ReportedCallerTime| {
+        let activity = Activity::ALL.into_iter().find(|activity| activity.as_str() == it.activity);
+        Ok(ReportedCallerTime {
+            activity: activity.ok_or_else(|| malformed("activity"))?,
+            queue_id: id(&it.queue_id)?,
+            passed_on: it.passed_on,
+            slices: slices(&it.slices)?,
+            language: it.language,
+        })
+    };
     let channel = Channel::ALL.into_iter().find(|channel| channel.as_str() == it.channel);
     Ok(ReportedContact {
         contact_id: id(&it.contact_id)?,
@@ -111,6 +123,7 @@ fn contact(it: api::ReportedContact) -> Result<ReportedContact, Status> {
         elsewhere: totals(it.elsewhere),
         queues: it.queues.iter().map(queue).collect::<Result<_, Status>>()?,
         work: it.work.into_iter().map(work).collect::<Result<_, Status>>()?,
+        caller_times: it.caller_times.into_iter().map(caller_time).collect::<Result<_, Status>>()?,
     })
 }
 

@@ -83,8 +83,12 @@ async fn answers(ua: Ua, ringing: Message) -> Desk {
 
 impl Centre {
     pub async fn new() -> Self {
+        Self::of(World::new().await, Vec::new()).await
+    }
+
+    /// With more definitions.
+    pub async fn of(world: World, more: Vec<DirectoryFact>) -> Self {
         let carrier = Ua::new("127.0.0.1:9".parse().unwrap()).await;
-        let world = World::new().await;
         let rule = |prefix: &str, allowed| CallRule { prefix: prefix.to_owned(), allowed };
         let call_rules = vec![rule("+49", true), rule("+49900", false)];
         let operator = Operator { call_rules, ..operator_with(&carrier) };
@@ -94,7 +98,7 @@ impl Centre {
             DirectoryFact::OperatorDefined(operator),
             DirectoryFact::AgentDefined(ben),
         ];
-        world.define(facts).await;
+        world.define([facts, more].concat()).await;
         // Agents' phones are outside the networks of the trunks.
         let config =
             MediaConfig { trunks: vec!["127.0.0.2".to_owned()], feature_keys: true, ..world.config() };

@@ -14,9 +14,9 @@ use parking_lot::Mutex;
 use serde_json::json;
 use tonic::Request;
 use trunkline_model::facts::quality::EvaluationForm;
-use trunkline_model::facts::{Company, ContactFact, PhraseRule, SpeechSettings};
+use trunkline_model::facts::{Company, ContactFact, Interpreter, PhraseRule, SpeechSettings};
 use trunkline_model::samples::{self, Call, id};
-use trunkline_model::vocabulary::{Cell, Party};
+use trunkline_model::vocabulary::{Cell, Party, PhoneNumber};
 use trunkline_quality_api::v1::speech_service_server::SpeechService as _;
 use trunkline_quality_api::v1::{SearchTranscriptsRequest, TranscriptState};
 use trunkline_quality_rules::evaluations::is_evaluated;
@@ -179,6 +179,39 @@ async fn speech_after_a_transfer_is_masked_and_checked_for_each_agent_and_select
     {
         assert_eq!(process.search(company, query, "").await.hits.len(), count, "{company} {query}");
     }
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn a_recording_with_an_interpreter_has_no_transcript_and_no_talk_figures() {
+    let (mut world, joined, unanswered) = (World::new(vec![aurora()]), call(1), call(2));
+    for (call, joins) in [(&joined, true), (&unanswered, false)] {
+        let (contact_id, company_id) = (call.contact_id.clone(), call.company_id.clone());
+        let interpreter =
+            Interpreter { line_id: id("itp_lingua"), language: "es".to_owned(), passed_on: false };
+        let called = ContactFact::OutsideCalled {
+            contact_id: contact_id.clone(),
+            company_id: company_id.clone(),
+            leg_id: id("leg_lingua"),
+            number: PhoneNumber::parse("+4930555900").unwrap(),
+            interpreter: Some(Box::new(interpreter)),
+        };
+        let (queue_id, leg_id) = (call.queue_id.clone(), id("leg_lingua"));
+        let join = ContactFact::ContactJoined {
+            contact_id,
+            company_id,
+            queue_id,
+            leg_id,
+            offer_id: None,
+            agent_id: None,
+        };
+        let during = [Some(called), joins.then_some(join)].into_iter().flatten().map(|it| (1_000, it));
+        world.record(call, &tones(4, &[], &[(2, 3)]), during.collect(), call);
+    }
+    let (config, requests) = server(vec![says("Hello")]).await;
+    let process = world.start(config).await;
+    process.speech(&unanswered, TranscriptState::Ready).await;
+    let analysis = process.speech(&joined, TranscriptState::None).await.analysis.unwrap();
+    assert_eq!((analysis.parts.len(), analysis.agent_speech.len(), requests.lock().len()), (0, 1, 1));
 }
 
 #[tokio::test(flavor = "multi_thread")]

@@ -243,6 +243,7 @@ fn measured(name: &str, at: i64, minutes: i64) -> BillingFact {
         sliced: true,
         causes: Vec::new(),
         channel: Channel::Voice,
+        language: String::new(),
     }
 }
 

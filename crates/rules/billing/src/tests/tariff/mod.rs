@@ -36,6 +36,7 @@ fn talks(from: &str, lengths: impl IntoIterator<Item = i64>) -> Vec<Usage> {
             wrap_up_code: String::new(),
             spans,
             sliced: true,
+            language: String::new(),
         };
         from = to;
         usage

@@ -21,6 +21,8 @@ fn forwarded(nth: u32, reason: FlowOutReason, answered: bool) -> Vec<Work> {
             leg_id,
             talked_ms: Millis(120_000),
             by: Party::Outside,
+            interpreter: None,
+            interpreted_ms: Millis::ZERO,
         },
         false => ContactFact::OutsideFailed {
             contact_id,

@@ -94,8 +94,13 @@ fn the_report_and_the_invoice_agree_on_bot_calls_also_after_a_kill() {
     until("the bot time on the invoice", || {
         let statement = cluster.get(&format!("{COMPANY}/reconciliation?month={month}"))?;
         let rows = list(&statement, "sections").iter().flat_map(|it| list(it, "rows"));
-        let billed_ms: i64 = rows.filter(|it| it["kind"] == "billed").map(|it| int(it, "duration_ms")).sum();
-        hold(billed_ms == bot_ms && int(&statement, "unexplained_count") == 0, (bot_ms, &statement))
+        let ends = rows.filter(|it| it["kind"] == "counted" || it["kind"] == "billed");
+        let ends: Vec<i64> = ends.map(|it| int(it, "duration_ms")).collect();
+        let compared = list(&statement, "sections").iter().all(|it| it["source"] == "contacts");
+        hold(
+            ends == [bot_ms; 2] && compared && int(&statement, "unexplained_count") == 0,
+            (bot_ms, &statement),
+        )
     });
     cluster.stop_and_verify();
 }
