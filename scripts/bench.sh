@@ -34,33 +34,6 @@ need_rtpengine() {
     chmod +x "$rtpengine"
 }
 
-# Debian 12 has no Asterisk. So that of Debian unstable is unpacked with all that it depends on, and runs on its own C
-# library. Nothing is installed, and the machine's package lists stay as they are.
-need_asterisk() {
-    local dir apt package libraries mirror keys=/usr/share/keyrings/debian-archive-keyring.gpg
-    dir=$(realpath -m "$(target)")/asterisk
-    asterisk=$dir
-    [[ ! -x $dir/run ]] || return 0
-    { command -v apt-get >/dev/null && [[ -f $keys ]]; } || stop "Asterisk comes from a Debian package; this is no Debian"
-    say "fetching Asterisk from Debian unstable"
-    mkdir -p "$dir"/apt/{lists,archives}/partial
-    # shellcheck disable=SC2016 # The field is apt's.
-    mirror=$(apt-get indextargets --format '$(REPO_URI)' 'Origin: Debian' 'Label: Debian' | sed -n 1p)
-    [[ -n $mirror ]] || stop "apt knows no Debian mirror; run: apt-get update"
-    echo "deb [signed-by=$keys] $mirror unstable main" >"$dir/apt/sources.list"
-    : >"$dir/apt/status"
-    apt=(apt-get -qq -o Dir::Etc::sourcelist="$dir/apt/sources.list" -o Dir::Etc::sourceparts=- -o Dir::State="$dir/apt"
-        -o Dir::State::status="$dir/apt/status" -o Dir::Cache="$dir/apt")
-    { "${apt[@]}" update && "${apt[@]}" install -y --no-install-recommends --download-only asterisk; } >/dev/null ||
-        stop "could not fetch asterisk from Debian unstable; see above"
-    for package in "$dir"/apt/archives/*.deb; do dpkg-deb -x "$package" "$dir"; done
-    rm -r "$dir/apt"
-    libraries=$(find "$dir/usr/lib" -name '*.so.*' -printf '%h\n' | sort -u | paste -sd:)
-    printf '#!/bin/sh\nexec %q --library-path %q %q "$@"\n' \
-        "$(find "$dir/usr/lib" -name 'ld-linux*' -type f -print -quit)" "$libraries" "$dir/usr/sbin/asterisk" >"$dir/run"
-    chmod +x "$dir/run"
-}
-
 # The last command of every bench is an `exec`, so its exit code is that of ./dev.
 bench() {
     (($#)) || misused
@@ -83,12 +56,11 @@ bench() {
         export TOKIO_WORKER_THREADS=${TOKIO_WORKER_THREADS:-1} ;;
     asterisk)
         need_calls
-        need_command ip iproute2
+        need_asterisk
         # Asterisk's DNS resolver binds every address, so the bench gets a network that has only loopback.
         wrapper=(unshare --map-root-user --net sh -c 'ip link set lo up && exec "$@"' -)
         "${wrapper[@]}" true || stop "could not make a network namespace for Asterisk; see above"
-        need_asterisk
-        set -- --root "$asterisk" "$@" ;;
+        set -- --root "$TRUNKLINE_ASTERISK" "$@" ;;
     backup) need_command rsync rsync ;;
     leads) need_command sqlite3 sqlite3 ;;
     raft | desks) need_etcd ;;

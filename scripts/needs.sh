@@ -47,6 +47,38 @@ need_server() {
     [[ ! -d /run/systemd/system ]] || as_root systemctl disable --now "$2" >/dev/null 2>&1 || say "could not stop the system's $2"
 }
 
+debian_keys=/usr/share/keyrings/debian-archive-keyring.gpg
+is_debian() { command -v apt-get >/dev/null && [[ -f $debian_keys ]]; }
+
+# Debian 12 has no Asterisk. So that of Debian unstable is unpacked with all that it depends on, and runs on its own C
+# library. Nothing is installed, and the machine's package lists stay as they are. TRUNKLINE_ASTERISK names its folder.
+need_asterisk() {
+    local dir apt package libraries mirror
+    dir=$(realpath -m "$(target)")/asterisk
+    export TRUNKLINE_ASTERISK=$dir
+    # For the network namespace in which it runs.
+    need_command ip iproute2
+    [[ ! -x $dir/run ]] || return 0
+    is_debian || stop "Asterisk comes from a Debian package; this is no Debian"
+    say "fetching Asterisk from Debian unstable"
+    mkdir -p "$dir"/apt/{lists,archives}/partial
+    # shellcheck disable=SC2016 # The field is apt's.
+    mirror=$(apt-get indextargets --format '$(REPO_URI)' 'Origin: Debian' 'Label: Debian' | sed -n 1p)
+    [[ -n $mirror ]] || stop "apt knows no Debian mirror; run: apt-get update"
+    echo "deb [signed-by=$debian_keys] $mirror unstable main" >"$dir/apt/sources.list"
+    : >"$dir/apt/status"
+    apt=(apt-get -qq -o Dir::Etc::sourcelist="$dir/apt/sources.list" -o Dir::Etc::sourceparts=- -o Dir::State="$dir/apt"
+        -o Dir::State::status="$dir/apt/status" -o Dir::Cache="$dir/apt")
+    { "${apt[@]}" update && "${apt[@]}" install -y --no-install-recommends --download-only asterisk; } >/dev/null ||
+        stop "could not fetch asterisk from Debian unstable; see above"
+    for package in "$dir"/apt/archives/*.deb; do dpkg-deb -x "$package" "$dir"; done
+    rm -r "$dir/apt"
+    libraries=$(find "$dir/usr/lib" -name '*.so.*' -printf '%h\n' | sort -u | paste -sd:)
+    printf '#!/bin/sh\nexec %q --library-path %q %q "$@"\n' \
+        "$(find "$dir/usr/lib" -name 'ld-linux*' -type f -print -quit)" "$libraries" "$dir/usr/sbin/asterisk" >"$dir/run"
+    chmod +x "$dir/run"
+}
+
 need_venv() { python3 -c 'import ensurepip' 2>/dev/null || need_packages python3-venv; }
 
 # Debian has no package of cargo-deny, so it comes from the PATH or from conda-forge.

@@ -126,6 +126,9 @@ has_mailpit() { [[ -n ${CI:-} ]] || command -v mailpit >/dev/null || command -v 
 # Debian 12 has no package of whisper.cpp, Vault or MinIO either.
 has_micromamba() { command -v micromamba >/dev/null; }
 
+# Asterisk comes from Debian, and its tests make a network namespace for it.
+has_asterisk() { is_debian && unshare --map-root-user --net true 2>/dev/null; }
+
 # Whether the need that a test names is met. The step installs and starts everything that is not listed here.
 met() {
     case $1 in
@@ -133,6 +136,7 @@ met() {
     'needs --long'*) runs long ;;
     'needs TRUNKLINE_INBOX_PEERS') has_mailpit ;;
     'needs TRUNKLINE_WHISPER' | 'needs TRUNKLINE_VAULT' | 'needs TRUNKLINE_MINIO') has_micromamba ;;
+    'needs TRUNKLINE_ASTERISK'*) has_asterisk ;;
     'needs root') [[ $(id -u) == 0 ]] ;;
     'needs a mount namespace') can_mount -m || can_mount -r -m ;;
     *) [[ $1 == needs* ]] ;;
@@ -218,6 +222,7 @@ start_peers() {
         TRUNKLINE_MINIO=$(crates/places/tests/peers/ready) || stop "no MinIO for the tests of buckets"
         export TRUNKLINE_WHISPER TRUNKLINE_VAULT TRUNKLINE_MINIO
     fi
+    if has_asterisk; then need_asterisk; fi
     TRUNKLINE_KAFKA=$(test_broker up | tail -n 1) || stop "no broker for the tests"
     export TRUNKLINE_PEERS TRUNKLINE_PIPER TRUNKLINE_PROVIDER TRUNKLINE_INVOICE_VALIDATORS TRUNKLINE_KAFKA
 }

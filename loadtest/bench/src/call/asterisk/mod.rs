@@ -3,6 +3,7 @@
 //! At each rate the two take turns, each in a new process. Both get the same callers from sipp and the same phones, which answer at
 //! once and hang up after a second. Neither side sends audio. Trunkline also stores each call, reports it and prices it.
 
+mod queue;
 mod server;
 
 use std::collections::BTreeMap;
@@ -14,7 +15,6 @@ use serde_json::json;
 use trunkline_rig::sipp::{Message, Sipp};
 use trunkline_rig::{Bar, BenchVerdict, Failure, Ports, clear, cpu_ms, unix_ms};
 
-use self::server::Asterisk;
 use super::hops::{Spread, spread};
 use super::phones::PhoneTiming;
 use super::{Case, PAUSE, Stage, cast, say};
@@ -112,12 +112,12 @@ async fn asterisk(
 ) -> Result<(String, CallCost), Failure> {
     std::fs::create_dir_all(dir)?;
     let mut stage = Stage::new(dir.canonicalize()?, vec![cast::DIALLED.to_owned()], TIMING)?;
-    let mut server = Asterisk::start(root, &stage.dir, stage.phones.local, agent_count).await?;
+    let mut server = queue::start(root, &stage.dir, stage.phones.local, agent_count).await?;
     stage.servers.push(server.sip.clone());
     say(&format!("{} calls at {}/s to Asterisk", case.call_count, case.calls_per_s));
     let cost = measure(stage, case, || cpu_ms(server.child.id()?)).await?;
     server.child.kill().await?;
-    Ok((server.version, cost))
+    Ok((server.output(&["-V"]).await.trim().to_owned(), cost))
 }
 
 async fn trunkline(paths: &Paths, case: Case, agent_count: usize) -> Result<(WakeUps, CallCost), Failure> {

@@ -6,6 +6,7 @@ mod campaigns;
 mod digital;
 mod do_not_call;
 mod inbound;
+mod interpreters;
 mod lists;
 mod load;
 mod outage;
