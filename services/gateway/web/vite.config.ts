@@ -29,7 +29,7 @@ const SETUP =
   /\/src\/pages\/admin\/(agents\/channels|changes\/Review|fields\/Skills|lists\/(address|blanks|ItemParts|ListPage|NewItem)|start\/CopyButton)\./;
 
 /** Small controls that the desk's panes share. In one piece they pack better. */
-const DESK_CONTROLS = /\/src\/pages\/desk\/(caseWork|Command|CustomerRequested|Icon)\./;
+const DESK_CONTROLS = /\/src\/pages\/desk\/(call\/Dock|caseWork|Command|CustomerRequested|Icon|tabState)\./;
 
 /** An agent's states and their marks, which always load together. */
 const AGENT_STATES = /\/src\/pages\/staff\/(activity|AgentState)\./;

@@ -5386,6 +5386,27 @@ export interface paths {
         patch?: never;
         trace?: never;
     };
+    "/v1/contacts/{contact_id}:callInterpreter": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        get?: never;
+        put?: never;
+        /**
+         * Consults one of the call's `interpreter_lines`, and sends it the access codes. JoinCall then brings the interpreter into the
+         * @description Consults one of the call's `interpreter_lines`, and sends it the access codes. JoinCall then brings the interpreter into the
+         *     call, and ResumeCall hangs up on the line.
+         */
+        post: operations["CallInterpreter"];
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
     "/v1/contacts/{contact_id}:complete": {
         parameters: {
             query?: never;
@@ -8264,7 +8285,7 @@ export interface components {
         };
         "trunkline.billing.v1.CountedSpan": {
             /** @enum {string} */
-            activity: "ACTIVITY_UNSPECIFIED" | "ACTIVITY_RING" | "ACTIVITY_TALK" | "ACTIVITY_HOLD" | "ACTIVITY_CONSULTATION" | "ACTIVITY_WRAP_UP" | "ACTIVITY_OUTSIDE" | "ACTIVITY_AUTOMATED" | "ACTIVITY_LOST" | "ACTIVITY_IDLE" | "ACTIVITY_PAUSED" | "ACTIVITY_STAND_BY" | "ACTIVITY_BOT" | "ACTIVITY_OVERFLOW";
+            activity: "ACTIVITY_UNSPECIFIED" | "ACTIVITY_RING" | "ACTIVITY_TALK" | "ACTIVITY_HOLD" | "ACTIVITY_CONSULTATION" | "ACTIVITY_WRAP_UP" | "ACTIVITY_OUTSIDE" | "ACTIVITY_AUTOMATED" | "ACTIVITY_LOST" | "ACTIVITY_IDLE" | "ACTIVITY_PAUSED" | "ACTIVITY_STAND_BY" | "ACTIVITY_BOT" | "ACTIVITY_INTERPRETER" | "ACTIVITY_OVERFLOW";
             /** Format: int64 */
             fromMs: string;
             /** Format: int64 */
@@ -8519,7 +8540,7 @@ export interface components {
             lineId?: string;
         };
         "trunkline.billing.v1.LineDetails": {
-            activities: ("ACTIVITY_UNSPECIFIED" | "ACTIVITY_RING" | "ACTIVITY_TALK" | "ACTIVITY_HOLD" | "ACTIVITY_CONSULTATION" | "ACTIVITY_WRAP_UP" | "ACTIVITY_OUTSIDE" | "ACTIVITY_AUTOMATED" | "ACTIVITY_LOST" | "ACTIVITY_IDLE" | "ACTIVITY_PAUSED" | "ACTIVITY_STAND_BY" | "ACTIVITY_BOT" | "ACTIVITY_OVERFLOW")[];
+            activities: ("ACTIVITY_UNSPECIFIED" | "ACTIVITY_RING" | "ACTIVITY_TALK" | "ACTIVITY_HOLD" | "ACTIVITY_CONSULTATION" | "ACTIVITY_WRAP_UP" | "ACTIVITY_OUTSIDE" | "ACTIVITY_AUTOMATED" | "ACTIVITY_LOST" | "ACTIVITY_IDLE" | "ACTIVITY_PAUSED" | "ACTIVITY_STAND_BY" | "ACTIVITY_BOT" | "ACTIVITY_INTERPRETER" | "ACTIVITY_OVERFLOW")[];
             /** Format: int32 */
             addedBasisPoints: number;
             /** Format: uint64 */
@@ -8745,7 +8766,10 @@ export interface components {
             price: string;
             /** @description The first is `counted` and the last is `billed`, which is the sum of all others. */
             rows: components["schemas"]["trunkline.billing.v1.ReconciliationRow"][];
-            /** @description Where the first row comes from: `report`, `timesheets`, or `ledger` for a quantity that reports do not have. */
+            /**
+             * @description Where the first row comes from: `report`, `timesheets`, `contacts` for their time with bots or interpreters, or `ledger` for
+             *     a quantity that reports do not have.
+             */
             source: string;
             /** @description Whether the rows are times; else they are pieces. */
             timed: boolean;
@@ -13271,7 +13295,7 @@ export interface components {
             prefixes: string[];
         };
         "trunkline.directory.v1.Price": {
-            activities: ("ACTIVITY_UNSPECIFIED" | "ACTIVITY_RING" | "ACTIVITY_TALK" | "ACTIVITY_HOLD" | "ACTIVITY_CONSULTATION" | "ACTIVITY_WRAP_UP" | "ACTIVITY_OUTSIDE" | "ACTIVITY_AUTOMATED" | "ACTIVITY_LOST" | "ACTIVITY_IDLE" | "ACTIVITY_PAUSED" | "ACTIVITY_STAND_BY" | "ACTIVITY_BOT" | "ACTIVITY_OVERFLOW")[];
+            activities: ("ACTIVITY_UNSPECIFIED" | "ACTIVITY_RING" | "ACTIVITY_TALK" | "ACTIVITY_HOLD" | "ACTIVITY_CONSULTATION" | "ACTIVITY_WRAP_UP" | "ACTIVITY_OUTSIDE" | "ACTIVITY_AUTOMATED" | "ACTIVITY_LOST" | "ACTIVITY_IDLE" | "ACTIVITY_PAUSED" | "ACTIVITY_STAND_BY" | "ACTIVITY_BOT" | "ACTIVITY_INTERPRETER" | "ACTIVITY_OVERFLOW")[];
             /** Format: int64 */
             afterMs: string;
             /** @enum {string} */
@@ -13283,10 +13307,11 @@ export interface components {
             freeCount: number;
             /** Format: int64 */
             freeMs: string;
+            languages: string[];
             /** Format: int64 */
             lengthMsMax: string;
             /** @enum {string} */
-            measure: "MEASURE_UNSPECIFIED" | "MEASURE_CONTACT_TIME" | "MEASURE_TEAM_TIME" | "MEASURE_AUTOMATED_TIME" | "MEASURE_CONTACTS" | "MEASURE_RESULTS" | "MEASURE_MESSAGES" | "MEASURE_PASSED" | "MEASURE_AGENT_MESSAGES" | "MEASURE_CUSTOMER_MESSAGES" | "MEASURE_BOT_MESSAGES" | "MEASURE_CONVERSATIONS" | "MEASURE_ATTEMPTS" | "MEASURE_LEADS" | "MEASURE_REACHED" | "MEASURE_LEAD_RESULTS" | "MEASURE_BOT_TIME" | "MEASURE_OVERFLOW_CALLS";
+            measure: "MEASURE_UNSPECIFIED" | "MEASURE_CONTACT_TIME" | "MEASURE_TEAM_TIME" | "MEASURE_AUTOMATED_TIME" | "MEASURE_CONTACTS" | "MEASURE_RESULTS" | "MEASURE_MESSAGES" | "MEASURE_PASSED" | "MEASURE_AGENT_MESSAGES" | "MEASURE_CUSTOMER_MESSAGES" | "MEASURE_BOT_MESSAGES" | "MEASURE_CONVERSATIONS" | "MEASURE_ATTEMPTS" | "MEASURE_LEADS" | "MEASURE_REACHED" | "MEASURE_LEAD_RESULTS" | "MEASURE_BOT_TIME" | "MEASURE_INTERPRETER_TIME" | "MEASURE_OVERFLOW_CALLS";
             name: string;
             passedBasisPoints: number;
             perCount: number;
@@ -14027,6 +14052,8 @@ export interface components {
             heldByPhone: boolean;
             /** @description Whether it is a call between colleagues. */
             internal: boolean;
+            /** @description The lines that CallInterpreter takes; empty unless the agent has the caller. */
+            interpreterLines: components["schemas"]["trunkline.media.v1.CallInterpreterLine"][];
             /** @description Whether LeaveMessage works. */
             messageAvailable: boolean;
             /** @description Whether the agent is muted. */
@@ -14080,6 +14107,10 @@ export interface components {
         "trunkline.media.v1.CallConsultation": {
             /** @description The colleague, `agt_…`; empty for a number, and until an agent of a queue has answered. */
             agentId: string;
+            /** @description The interpreter's language, as `es`. */
+            interpreterLanguage: string;
+            /** @description The interpreter line, `itp_…`; empty for every other party. The caller cannot be left with an interpreter. */
+            interpreterLineId: string;
             /** @description The external number; empty for a colleague or a queue. */
             number: string;
             /**
@@ -14089,12 +14120,36 @@ export interface components {
             phase: "CONSULTATION_PHASE_UNSPECIFIED" | "CONSULTATION_PHASE_RINGING" | "CONSULTATION_PHASE_TALKING" | "CONSULTATION_PHASE_HELD" | "CONSULTATION_PHASE_CONFERENCE";
             /** @description The consulted queue, `que_…`; empty for a colleague or a number. */
             queueId: string;
+            /** @description With RINGING: the interpreter line has answered, and gets its access codes. */
+            sendingDigits: boolean;
             /**
              * Format: int64
              * @description Unix time at which the consulted party was called, or answered.
              */
             sinceMs: string;
         };
+        /** @description An interpreter line, as an agent sees it. */
+        "trunkline.media.v1.CallInterpreterLine": {
+            /** @description The tags of its languages, as `es`. */
+            languages: string[];
+            /** @description Its id, `itp_…`. */
+            lineId: string;
+            /** @description Its name. */
+            name: string;
+        };
+        /** @description Calls an interpreter line. */
+        "trunkline.media.v1.CallInterpreterRequest": {
+            /** @description The agent that talks to the caller, `agt_…`. */
+            agentId?: string;
+            /** @description The contact, `ctc_…`. */
+            contactId?: string;
+            /** @description One of its languages, as `es`. */
+            language?: string;
+            /** @description An interpreter line of the contact's company, `itp_…`. */
+            lineId?: string;
+        };
+        /** @description The interpreter line is being called. */
+        "trunkline.media.v1.CallInterpreterResponse": Record<string, never>;
         /** @description Ends a digital contact or cancels a callback. */
         "trunkline.media.v1.CloseContactRequest": {
             /** @description The company, `cmp_…`. */
@@ -16013,6 +16068,21 @@ export interface components {
             worstContactId: string;
             worstMosHundredths: number;
         };
+        /** @description One conversation with a voice bot. */
+        "trunkline.reporting.v1.BotConversation": {
+            /**
+             * Format: int64
+             * @description Unix time of the end.
+             */
+            endedAtMs: string;
+            /** @description `resolved`, `handed_over`, `zero_out`, `silence`, `time_limit`, `failed` or `hung_up`. */
+            outcome: string;
+            /**
+             * Format: int64
+             * @description How long caller and bot were connected.
+             */
+            talkedMs: string;
+        };
         /** @description An open callback. */
         "trunkline.reporting.v1.Callback": {
             /** @description The agent who calls, `agt_…`; empty for any free agent. */
@@ -16089,6 +16159,8 @@ export interface components {
              * @description Unix time of arrival.
              */
             arrivedAtMs: string;
+            /** @description Its conversations with voice bots that have ended, in order. */
+            botConversations: components["schemas"]["trunkline.reporting.v1.BotConversation"][];
             /** @description The messages that a bot sent. */
             botMessageCount: number;
             /** @description The caller's number, E.164. */
@@ -16134,6 +16206,8 @@ export interface components {
              * @description The hold time of all its agents, consultations included.
              */
             holdMs: string;
+            /** @description Its calls to interpreter lines, in order. */
+            interpreterCalls: components["schemas"]["trunkline.reporting.v1.InterpreterCall"][];
             /** @description The notes that agents wrote on it, in the order of time. */
             notes: components["schemas"]["trunkline.reporting.v1.Note"][];
             /** @description The number of offers, including those that failed. */
@@ -16879,6 +16953,40 @@ export interface components {
             serviceLevelBasisPoints: number;
             /** @description Contacts that have to wait. */
             waitingBasisPoints: number;
+        };
+        /** @description One call to an interpreter line. */
+        "trunkline.reporting.v1.InterpreterCall": {
+            /**
+             * Format: int64
+             * @description Unix time at which it answered; zero if it did not.
+             */
+            answeredAtMs: string;
+            /**
+             * Format: int64
+             * @description Unix time at which the line was called.
+             */
+            calledAtMs: string;
+            /**
+             * Format: int64
+             * @description Unix time of the end; zero while the call goes on.
+             */
+            endedAtMs: string;
+            /**
+             * Format: int64
+             * @description From `joined_at_ms` to the end, without outages; zero while the call goes on.
+             */
+            interpretedMs: string;
+            /**
+             * Format: int64
+             * @description Unix time at which the interpreter joined the caller; zero if never.
+             */
+            joinedAtMs: string;
+            /** @description The language's tag, as `es`. */
+            language: string;
+            /** @description The line, `itp_…`. */
+            lineId: string;
+            /** @description Whether the line's invoice is passed on, so that no price charges the time. */
+            passedOn: boolean;
         };
         /**
          * @description One queue in one 15-minute interval: numerators and denominators, never percentages. Fields mean what they mean in
@@ -29656,6 +29764,42 @@ export interface operations {
                 };
                 content: {
                     "application/json": components["schemas"]["trunkline.media.v1.AnswerCallResponse"];
+                };
+            };
+            /** @description What went wrong. */
+            default: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
+    CallInterpreter: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path: {
+                /** @description The contact, `ctc_…`. */
+                contact_id: string;
+            };
+            cookie?: never;
+        };
+        requestBody?: {
+            content: {
+                "application/json": components["schemas"]["trunkline.media.v1.CallInterpreterRequest"];
+            };
+        };
+        responses: {
+            /** @description The interpreter line is being called. */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["trunkline.media.v1.CallInterpreterResponse"];
                 };
             };
             /** @description What went wrong. */

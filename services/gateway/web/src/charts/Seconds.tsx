@@ -6,7 +6,7 @@ import type { Kind, Phase, Span } from '../report/contacts/seconds';
 import { useWidth } from './width';
 
 type Tone = 'charged' | 'added' | Kind;
-const TONES: Tone[] = ['charged', 'added', 'talking', 'hold', 'waiting', 'bot', 'greeting', 'after'];
+const TONES: Tone[] = ['charged', 'added', 'talking', 'interpreter', 'hold', 'waiting', 'bot', 'greeting', 'after'];
 
 const LABEL_PX = 38;
 const ROW_PX = 22;

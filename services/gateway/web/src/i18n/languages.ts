@@ -14,6 +14,7 @@ import type floor from './floor/en.json';
 import type forecast from './forecast/en.json';
 import type forms from './forms/en.json';
 import type imports from './imports/en.json';
+import type interpreters from './interpreters/en.json';
 import type knowledge from './knowledge/en.json';
 import type mail from './mail/en.json';
 import type more from './more/en.json';
@@ -36,6 +37,7 @@ export type MessageId =
   | keyof typeof mail
   | keyof typeof more
   | keyof typeof imports
+  | keyof typeof interpreters
   | keyof typeof navigation
   | keyof typeof facts
   | keyof typeof floor

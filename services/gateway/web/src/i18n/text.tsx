@@ -21,6 +21,21 @@ export function Text({ id, values }: { id: MessageId; values?: Record<string, Re
   return <FormattedMessage id={id} values={values} />;
 }
 
+/** Gives the name of a language such as `de` or `pt-BR`, or else its tag. */
+export function useLanguageName(): (tag: string) => string {
+  const intl = useIntl();
+  return useMemo(() => {
+    const names = new Intl.DisplayNames(intl.locale, { type: 'language' });
+    return (tag) => {
+      try {
+        return tag === 'und' ? intl.formatMessage({ id: 'interpreter.otherLanguage' }) : (names.of(tag) ?? tag);
+      } catch {
+        return tag;
+      }
+    };
+  }, [intl]);
+}
+
 export const ServerTranslator = createContext<((message: string) => string) | undefined>(undefined);
 
 /** Translates a message of the server, which writes English. */

@@ -2,7 +2,8 @@ import { expect, test } from 'vitest';
 
 import { asSheet } from './copy';
 import { billingMonths, counted, phases } from './contacts/seconds';
-import { resolvedByBot, story } from './contacts/story';
+import { outcomeId } from './contacts/outcome';
+import { story } from './contacts/story';
 import { tallyOf } from './figures/tally';
 
 test('figures of a report are a tally too, and every call has one outcome', () => {
@@ -153,10 +154,47 @@ test.each([
   expect(story([ended], INBOUND, [])).toEqual([{ fact: ended, id, failure }]);
 });
 
-test('a call that goes on to a queue is not resolved by its bot', () => {
-  const ended = fact('BotEnded', 12, { text: 'left the bot after 12.0 s: resolved' });
-  expect(resolvedByBot([ended, fact('ContactEnded', 14)])).toBe(true);
-  expect(resolvedByBot([ended, fact('ContactQueueRequested', 12)])).toBe(false);
+test('a call that goes on to a queue or to voicemail is not resolved by its bot', () => {
+  const ended = {
+    endedAtMs: '14000',
+    cause: 'flowed_out',
+    botConversations: [{ outcome: 'resolved' }],
+    queueSegments: [],
+  };
+  expect(outcomeId(ended)).toBe('cause.botResolved');
+  for (const more of [{ queueSegments: [{}] }, { voicemailMs: '0' }, { botConversations: [{ outcome: 'silence' }] }])
+    expect(outcomeId({ ...ended, ...more })).toBe('cause.flowedOut');
+});
+
+test('story and timeline tell an interpreter apart from a consulted number', () => {
+  const steps = ['OutsideCalled', 'OutsideConnected', 'ContactJoined', 'OutsideDisconnected'];
+  const facts = [
+    fact('ContactConnected', 1),
+    fact('OutsideCalled', 2),
+    fact('OutsideFailed', 3),
+    ...[10, 20].flatMap((second) => steps.map((name, index) => fact(name, second + 2 * index))),
+    fact('ContactEnded', 30),
+  ];
+  const interpreterCalls = [
+    { language: 'uk', calledAtMs: '2000', answeredAtMs: '0', joinedAtMs: '0', endedAtMs: '3000' },
+    { language: 'es', calledAtMs: '10000', answeredAtMs: '12000', joinedAtMs: '14000', endedAtMs: '16000' },
+  ];
+  const sentences = story(facts, { ...INBOUND, interpreterCalls }, [span(14, 16)]).slice(1, -1);
+  expect(sentences.map((it) => [it.id, it.language, it.charge].join(' ').trim())).toEqual([
+    'interpreter.called uk',
+    'interpreter.failed uk',
+    'interpreter.called es',
+    'interpreter.answered es',
+    'interpreter.joined es story.chargeBegins',
+    'interpreter.ended es story.chargeEnds',
+    'story.outside',
+    'story.joinedExternal',
+  ]);
+  expect(phases(facts, 0, interpreterCalls)).toEqual([
+    { kind: 'talking', ...span(1, 14) },
+    { kind: 'interpreter', ...span(14, 16) },
+    { kind: 'talking', ...span(16, 30) },
+  ]);
 });
 
 test('a story tells a consultation and transfer apart from a takeover', () => {

@@ -11,6 +11,7 @@ const ACTIVITIES: Record<string, MessageId> = {
   ACTIVITY_OVERFLOW: 'activity.overflow',
   ACTIVITY_AUTOMATED: 'activity.automated',
   ACTIVITY_BOT: 'activity.bot',
+  ACTIVITY_INTERPRETER: 'activity.interpreter',
   ACTIVITY_LOST: 'activity.lost',
   ACTIVITY_IDLE: 'activity.idle',
   ACTIVITY_PAUSED: 'activity.paused',

@@ -4,7 +4,7 @@ import { useIntl } from 'react-intl';
 import { useNames } from '../../api/names';
 import type { Contact, Fact } from '../../api/queries';
 import type { MessageId } from '../../i18n/languages';
-import { ServerText, useFormats, useText } from '../../i18n/text';
+import { ServerText, useFormats, useLanguageName, useText } from '../../i18n/text';
 import { factText } from './factText';
 import type { Span } from './seconds';
 import { story } from './story';
@@ -22,6 +22,7 @@ export function Story({ company, contact, facts, counted }: Props): ReactNode {
   const t = useText();
   const { clock } = useFormats();
   const name = useNames(company);
+  const languageName = useLanguageName();
   const [whole, setWhole] = useState(false);
   const names = (of: Fact) => ({ agent: name(of.agentId), other: name(of.otherAgentId), queue: name(of.queueId) });
   return (
@@ -34,11 +35,11 @@ export function Story({ company, contact, facts, counted }: Props): ReactNode {
                 <FactDetails of={fact} parties={Object.values(names(fact))} />
               </li>
             ))
-          : story(facts, contact, counted).map(({ fact, id, failure, charge }) => (
+          : story(facts, contact, counted).map(({ fact, id, failure, language, charge }) => (
               <li key={fact.eventId}>
                 <span className="quiet">{clock(fact.occurredAtMs)}</span>
                 <span>
-                  {t(id, names(fact))}
+                  {t(id, { ...names(fact), language: language ? languageName(language) : '' })}
                   {failure && (
                     <>
                       : <ServerText of={failure} />

@@ -19,8 +19,13 @@ const CAUSES = {
   called_off: 'cause.calledOff',
 } as const satisfies Record<string, MessageId>;
 
+/** Whether a voice bot resolved the call, and the flow sent it to no queue or voicemail. */
+export const resolvedByBot = (of: Contact): boolean =>
+  of.botConversations.at(-1)?.outcome === 'resolved' && of.queueSegments.length === 0 && of.voicemailMs === undefined;
+
 /** A message that may use `waited`. */
 export function outcomeId(of: Contact): MessageId {
+  if (resolvedByBot(of)) return 'cause.botResolved';
   if (of.endedAtMs !== '0') return CAUSES[of.cause as keyof typeof CAUSES] ?? 'cause.other';
   if (of.connectedAtMs !== '0') return 'cause.talking';
   if (of.origin === 'callback') return 'cause.scheduled';

@@ -1,8 +1,8 @@
 /** What each second of a contact was, by its facts, and which seconds a price counts. */
 
-import type { Fact, InvoiceLine, Item } from '../../api/queries';
+import type { Contact, Fact, InvoiceLine, Item } from '../../api/queries';
 
-export type Kind = 'greeting' | 'bot' | 'waiting' | 'talking' | 'hold' | 'after';
+export type Kind = 'greeting' | 'bot' | 'waiting' | 'talking' | 'interpreter' | 'hold' | 'after';
 
 export interface Span {
   from: number;
@@ -31,7 +31,7 @@ const CALLER: Record<string, Kind | null> = {
  * The phases of a contact in order, without empty ones. An open phase ends at `now`. Wrap-up shows only after the caller has
  * left: after a transfer the first agent's wrap-up runs beside the caller's next phase.
  */
-export function phases(facts: Fact[], now: number): Phase[] {
+export function phases(facts: Fact[], now: number, interpreterCalls: Contact['interpreterCalls'] = []): Phase[] {
   const found: Phase[] = [];
   let caller: Kind | null = null;
   let wrapUpCount = 0;
@@ -41,8 +41,11 @@ export function phases(facts: Fact[], now: number): Phase[] {
     if (fact.name === 'BotEnded' && caller === 'bot') caller = 'greeting';
     if (fact.name === 'WrapUpStarted') wrapUpCount++;
     if (fact.name === 'WrapUpEnded') wrapUpCount--;
-    const kind = caller ?? (wrapUpCount > 0 ? 'after' : null);
     const [from, to] = [Number(fact.occurredAtMs), Number(facts[index + 1]?.occurredAtMs ?? now)];
+    const interpreted = interpreterCalls.some(
+      (it) => +it.joinedAtMs > 0 && +it.joinedAtMs <= from && from < (+it.endedAtMs || Infinity),
+    );
+    const kind = caller && interpreted ? 'interpreter' : (caller ?? (wrapUpCount > 0 ? 'after' : null));
     if (!kind || to <= from) return;
     const last = found.at(-1);
     if (last?.kind === kind && last.to === from) last.to = to;

@@ -1,6 +1,6 @@
 /** The facts of a contact that a client wants to read, as sentences in the reader's language. */
 
-import type { Fact } from '../../api/queries';
+import type { Contact, Fact } from '../../api/queries';
 import type { MessageId } from '../../i18n/languages';
 import { CLOCK_SKEW_MS, type Span } from './seconds';
 
@@ -68,12 +68,19 @@ function botEndOf({ text }: Fact): { outcome: string; failure: string | undefine
   return { outcome, failure };
 }
 
-const FLOW_RESULTS = new Set(['BotEnded', 'ContactQueueRequested', 'OutsideCalled', 'VoicemailLeft']);
+/** A call to an interpreter line has the facts of a consulted number. Its record tells them apart, by their times. */
+const INTERPRETER_STEPS: Record<string, [time: `${'called' | 'answered' | 'joined' | 'ended'}AtMs`, MessageId]> = {
+  OutsideCalled: ['calledAtMs', 'interpreter.called'],
+  OutsideConnected: ['answeredAtMs', 'interpreter.answered'],
+  ContactJoined: ['joinedAtMs', 'interpreter.joined'],
+  OutsideFailed: ['endedAtMs', 'interpreter.failed'],
+  OutsideDisconnected: ['endedAtMs', 'interpreter.ended'],
+};
 
-/** Whether a voice bot resolved the call, and the flow sent it to no queue, number or voicemail afterwards. */
-export function resolvedByBot(facts: Fact[]): boolean {
-  const last = facts.findLast((it) => FLOW_RESULTS.has(it.name));
-  return last?.name === 'BotEnded' && botEndOf(last).outcome === 'resolved';
+function interpreterSentence(fact: Fact, { interpreterCalls = [] }: Kind): Sentence | undefined {
+  const step = INTERPRETER_STEPS[fact.name];
+  const call = step && interpreterCalls.find((it) => it[step[0]] === fact.occurredAtMs);
+  return call && { fact, id: step[1], language: call.language };
 }
 
 /** An outbound call and a takeover reuse the facts of callbacks and consultations, which would mislead as sentences. */
@@ -83,6 +90,7 @@ const NOT_OF_TAKEOVER = new Set(['ConsultationBegan', 'ConsultationEnded', 'Cont
 interface Kind {
   channel: string;
   origin: string;
+  interpreterCalls?: Contact['interpreterCalls'];
 }
 
 function sentenceOf(fact: Fact, { channel, origin }: Kind): MessageId | undefined {
@@ -112,18 +120,22 @@ export interface Sentence {
   id: MessageId;
   /** Why a bot failed, as the server words it. */
   failure?: string;
+  /** The tag of an interpreter's language. */
+  language?: string;
   /** What happens to the charge at this moment. */
   charge?: MessageId;
 }
 
 /** The facts at which counted time can begin or end. */
-const BOUNDS = /^(Contact(Connected|Joined|Disconnected|Ended)|Leg|WrapUp|Consultation[BE]|OutsideC|Prompt|Bot)/;
+const BOUNDS = /^(Contact(Connected|Joined|Disconnected|Ended)|Leg|WrapUp|Consultation[BE]|Outside[CD]|Prompt|Bot)/;
 
 /** `counted` are the seconds that a price counts, in order. */
 export function story(facts: Fact[], contact: Kind, counted: Span[]): Sentence[] {
   // Routing never queued an imported call, so its request for the queue stands in.
   const routed = facts.some((fact) => fact.name === 'ContactQueued');
   const sentences = facts.flatMap((fact): Sentence[] => {
+    const ofInterpreter = interpreterSentence(fact, contact);
+    if (ofInterpreter) return [ofInterpreter];
     const standsIn = !routed && fact.name === 'ContactQueueRequested';
     const id = sentenceOf(standsIn ? { ...fact, name: 'ContactQueued' } : fact, contact);
     return id ? [{ fact, id, failure: id === 'story.botFailed' ? botEndOf(fact).failure : undefined }] : [];

@@ -6,11 +6,9 @@ import { useText } from '../../../i18n/text';
 import { useSetup } from '../changes/context';
 import { partsOf, slug, textOf, titleOf, unused, type Fields } from '../changes/edits';
 import { ReviewButton } from '../changes/Review';
-import { partTitle } from '../changes/titles';
 import {
   Problems,
   ReferenceField,
-  SelectField,
   TextField,
   useChoices,
   useTargetQueues,
@@ -20,6 +18,7 @@ import {
 } from '../fields/Fields';
 import { ChipsField, More, OwnProblems } from '../fields/Groups';
 import { Form, Part, useBound, usePlace } from '../fields/scope';
+import { TrunkField } from '../fields/Trunk';
 import { useAddress } from '../lists/address';
 import { Editable } from '../lists/ItemParts';
 import { PromptField } from '../prompts/PromptField';
@@ -103,10 +102,6 @@ function Campaign({ of }: { of: Fields }): ReactNode {
     textOf(it.code),
     textOf(it.meaning ?? it.code),
   ]);
-  const trunks = partsOf(useSetup().items('operator')[0]?.value.trunks).map((it): Option => [
-    textOf(it.id),
-    partTitle(it),
-  ]);
   const agentless = of.mode === 'agentless';
   return (
     <>
@@ -122,7 +117,7 @@ function Campaign({ of }: { of: Fields }): ReactNode {
       <More keys="id time_zone trunk refusals opt_out_key opt_out_prompt">
         <TextField k="id" required />
         <ZoneField k="time_zone" />
-        <SelectField k="trunk" options={[['', '–'], ...trunks]} />
+        <TrunkField none="–" />
         <TextField k="opt_out_key" inputMode="numeric" />
         <PromptField k="opt_out_prompt" />
         <ChipsField k="refusals" options={codes} />

@@ -5,7 +5,7 @@ import { useIntl } from 'react-intl';
 
 import { phone } from '../../../format/names';
 import type { MessageId } from '../../../i18n/languages';
-import { useFormats, useText } from '../../../i18n/text';
+import { useFormats, useLanguageName, useText } from '../../../i18n/text';
 import { readableOrigin } from '../fields/domain';
 import { msOfSpan } from '../fields/spans';
 import { useFieldSource } from './context';
@@ -51,6 +51,7 @@ const TEXTS = new Set([
   'title',
   'text',
   'code',
+  'digits',
   'meaning',
   'reason',
   'login',
@@ -85,6 +86,7 @@ export function useWords(): Words {
   const t = useText();
   const { messages } = useIntl();
   const { exactNumber, calendarDay, dayTime, city } = useFormats();
+  const languageName = useLanguageName();
   const { name, promptTitle } = useFieldSource();
   return useMemo(() => {
     const known = (group: string) => (word: string) => {
@@ -109,6 +111,7 @@ export function useWords(): Words {
       const text = String(of);
       if (TEXTS.has(key)) return text;
       if (key === 'time_zone') return city(text);
+      if (/^languages?$/.test(key)) return languageName(text);
       if (key === 'origins') return readableOrigin(text);
       if (PROMPTS.test(key) && promptTitle) return promptTitle(text);
       if (key === 'price') return text.replace(/per (minute|hour|1000?)$/, (it) => option(it.replace(' ', '_')));
@@ -122,5 +125,5 @@ export function useWords(): Words {
       return option(phone(text)).replaceAll(/\b[a-z]{3}_[a-z0-9-]+/g, name);
     };
     return { label, option, kind: known('kind'), value };
-  }, [t, messages, exactNumber, calendarDay, dayTime, city, name, promptTitle]);
+  }, [t, messages, exactNumber, calendarDay, dayTime, city, languageName, name, promptTitle]);
 }

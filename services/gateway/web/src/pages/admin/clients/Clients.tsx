@@ -12,7 +12,7 @@ import { ReviewButton } from '../changes/Review';
 import { SECTIONS } from '../changes/words';
 import { Form } from '../fields/scope';
 import { agentsOf } from '../fields/Skills';
-import { ContractForm } from '../forms/lazyForms';
+import { ContractForm, InterpreterFields } from '../forms/lazyForms';
 import { HoursFields } from '../forms/SmallForms';
 import { useAddress } from '../lists/address';
 import { Editable, ItemActions, Tag } from '../lists/ItemParts';
@@ -122,6 +122,7 @@ function Client({ of }: { of: Item }): ReactNode {
               about={() => ''}
             />
             <WrapUpCodes />
+            <InterpreterFields />
             <ClientFields />
             <OversightFields />
             {of.saved && (

@@ -1,6 +1,6 @@
 import type { ReactNode } from 'react';
 
-import { useText } from '../../../i18n/text';
+import { useLanguageName, useText } from '../../../i18n/text';
 import { useSetup } from '../changes/context';
 import { partOf, partsOf, textOf, textsOf, type Fields } from '../changes/edits';
 import { useWords } from '../changes/words';
@@ -14,6 +14,7 @@ import {
   SelectField,
   SpanField,
   TextField,
+  TextsField,
   TickField,
   WordField,
   type Option,
@@ -33,11 +34,14 @@ const OF_CONTACTS = [
   'team_time',
   'automated_time',
   'bot_time',
+  'interpreter_time',
   'contacts',
   'results',
   'messages',
   'overflow_calls',
 ];
+/** Each of these counts one activity of its own. */
+const OF_ONE_ACTIVITY = new Set(['bot_time', 'interpreter_time']);
 const OF_MESSAGES = ['agent_messages', 'customer_messages', 'bot_messages', 'conversations'];
 const OF_CAMPAIGNS = ['attempts', 'leads', 'reached', 'lead_results'];
 const MEASURES = [...OF_CONTACTS, ...OF_MESSAGES, ...OF_CAMPAIGNS, 'passed_costs'];
@@ -205,6 +209,7 @@ function Tariff(): ReactNode {
 function Price({ of, zero, codes }: { of: Fields; zero: string; codes: Option[] }): ReactNode {
   const t = useText();
   const { option } = useWords();
+  const languageName = useLanguageName();
   const [price, measure] = [useBound(), useBound('measure')];
   const [timed, passed] = [textOf(of.measure).endsWith('_time'), of.measure === 'passed_costs'];
   // The other keys depend on what is measured, so they begin anew.
@@ -230,6 +235,14 @@ function Price({ of, zero, codes }: { of: Fields; zero: string; codes: Option[] 
       </Labelled>
       {passed ? <PercentField k="charged" fallback={100} /> : <MoneyField k="price" per={timed ? TIMED : COUNTED} />}
       {timed && <SpanField k="increment" fallback={1} />}
+      {of.measure === 'interpreter_time' && (
+        <TextsField
+          k="languages"
+          placeholder={t('setup.interpreter.otherLanguages')}
+          hint={textsOf(of.languages).map(languageName).join(', ') || 'es, pt-BR'}
+          wide
+        />
+      )}
       {timed && <FirstSecondNotice of={of} />}
       {of.measure === 'contact_time' && <PriceExample of={of} />}
       {(textOf(of.measure).endsWith('results') || textsOf(of.wrap_up_codes).length > 0) && (
@@ -237,7 +250,7 @@ function Price({ of, zero, codes }: { of: Fields; zero: string; codes: Option[] 
       )}
       {!passed && (
         <More keys="counts first_increment short free queues bands">
-          {timed && of.measure !== 'bot_time' && (
+          {timed && !OF_ONE_ACTIVITY.has(textOf(of.measure)) && (
             <ChipsField
               k="counts"
               options={ACTIVITIES.map((it) => [it, option(it)])}

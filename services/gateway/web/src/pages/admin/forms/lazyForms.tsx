@@ -19,3 +19,4 @@ export const Trunks = onDemand(async () => (await import('./OperatorForms')).Tru
 export const OperatorForm = onDemand(async () => (await import('./OperatorForms')).OperatorForm);
 export const PromptForm = onDemand(async () => (await import('../prompts/PromptForm')).PromptForm);
 export const RuleSets = onDemand(async () => (await import('../campaigns/RuleSets')).RuleSets);
+export const InterpreterFields = onDemand(async () => (await import('../clients/InterpreterFields')).InterpreterFields);

@@ -7,7 +7,7 @@ import { useEffect, useRef, useState, type ReactNode } from 'react';
 
 import { previewPrompt, type PreviewRequest } from '../../../api/admin/prompts';
 import { useMay } from '../../../app/session';
-import { ServerText, Text, useFormats, useText } from '../../../i18n/text';
+import { ServerText, Text, useLanguageName, useText } from '../../../i18n/text';
 import { Failed } from '../../../parts/Why';
 import { useSetup } from '../changes/context';
 import { textOf, type Fields, type Item } from '../changes/edits';
@@ -55,19 +55,10 @@ function usePreview({ key, value }: Item) {
   };
 }
 
-/** The name of a language such as `de` or `en-us`, or else its code. */
-function languageName(code: string, locale: string): string {
-  try {
-    return new Intl.DisplayNames(locale, { type: 'language' }).of(code.replace('_', '-')) ?? code;
-  } catch {
-    return code;
-  }
-}
-
 /** The sample values, the Listen button with `children` beside it, and what the engine said. */
 function Preview({ of, children }: { of: ReturnType<typeof usePreview>; children?: ReactNode }): ReactNode {
   const t = useText();
-  const { locale } = useFormats();
+  const languageName = useLanguageName();
   const { answer, samples } = of;
   if (!useMay('editPrompts')) return null;
   return (
@@ -106,7 +97,10 @@ function Preview({ of, children }: { of: ReturnType<typeof usePreview>; children
             <p className="small quiet">
               <Text
                 id="tts.engine"
-                values={{ engine: <code>{answer.engine}</code>, language: languageName(answer.language, locale) }}
+                values={{
+                  engine: <code>{answer.engine}</code>,
+                  language: languageName(answer.language.replace('_', '-')),
+                }}
               />
             </p>
           </>

@@ -14,7 +14,7 @@ import { Once } from '../access/Once';
 import { setDraft, useDraft, useLeaveWarning } from './drafts';
 import { canGenerate, faultOf, generate, secretName, signs, type SecretKind } from './kinds';
 
-/** A secret of an inbox, a trunk or a webhook. It is stored at once, outside the change set, and never read back. */
+/** A secret of an inbox, a trunk, a webhook or an interpreter line. It is stored at once, outside the change set, and never read back. */
 export function SecretField({ ownerId, kind }: { ownerId: string; kind: SecretKind }): ReactNode {
   const name = secretName(ownerId, kind);
   return <NamedSecret key={name} name={name} kind={kind} />;

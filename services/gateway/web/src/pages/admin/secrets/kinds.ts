@@ -1,5 +1,7 @@
 /** The kinds of secrets, and the formats of those that the operator chooses. */
 
+import type { MessageId } from '../../../i18n/languages';
+
 export type SecretKind =
   | 'password'
   | 'client_secret'
@@ -11,12 +13,17 @@ export type SecretKind =
   | 'webhook_secret'
   | 'bot_secret'
   | 'secret'
-  | 'bitrix24_code';
+  | 'bitrix24_code'
+  | 'account'
+  | 'code';
 
 const KEY_BYTES = 32;
 const SIGNING_KEY_COUNT_MAX = 3;
 /** 24 to 64 bytes in padded Base64. */
 const SIGNING_KEY = /^whsec_([A-Za-z\d+/]{4}){8,21}([A-Za-z\d+/]{2}==|[A-Za-z\d+/]{3}=)?$/;
+
+/** The DTMF digits and pauses of an interpreter line's access code. Spaces and hyphens only group them. */
+const ACCESS_CODE = /^[ -]*([\d*#A-D,][ -]*){1,64}$/;
 
 export const secretName = (ownerId: string, kind: SecretKind): string =>
   `${ownerId}.${kind === 'bitrix24_code' ? 'secret' : kind}`;
@@ -34,7 +41,8 @@ export function generate(kind: SecretKind): string {
 }
 
 /** The message for a value that its service could not use. */
-export function faultOf(kind: SecretKind, value: string): 'secret.notSigningKey' | 'secret.tooShort' | undefined {
+export function faultOf(kind: SecretKind, value: string): MessageId | undefined {
+  if (kind === 'account' || kind === 'code') return ACCESS_CODE.test(value) ? undefined : 'secret.notDigits';
   const keys = value.split(/\s+/);
   if (signs(kind) && (keys.length > SIGNING_KEY_COUNT_MAX || !keys.every((it) => SIGNING_KEY.test(it))))
     return 'secret.notSigningKey';

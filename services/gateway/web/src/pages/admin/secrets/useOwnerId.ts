@@ -4,8 +4,8 @@ import { secretsQuery } from '../../../api/admin/secrets';
 import { partsOf, unused, type Item } from '../changes/edits';
 
 /**
- * The id for a new trunk or webhook in the list `k` of these items. With the id of a removed one, it would send that
- * one's secret to another server, or replace a secret that is still in use.
+ * The id for a new trunk, webhook or interpreter line in the list `k` of these items. With the id of a removed one, it
+ * would send that one's secret to another server, or replace a secret that is still in use.
  */
 export function useOwnerId(stem: string, items: Item[], k: string): string {
   const secrets = useQuery(secretsQuery).data ?? [];

@@ -3,7 +3,7 @@ import type { ReactNode } from 'react';
 import type { Price } from '../../../api/billing/contracts';
 import { useNames, useResultNames } from '../../../api/names';
 import type { MessageId } from '../../../i18n/languages';
-import { useFormats, useText } from '../../../i18n/text';
+import { useFormats, useLanguageName, useText } from '../../../i18n/text';
 import { useActivityText } from '../../../report/billing/activities';
 import { useLineText } from '../../../report/billing/lineText';
 import { Clauses } from './Clauses';
@@ -21,6 +21,7 @@ const MEASURES: Record<Price['measure'], MessageId | null> = {
   MEASURE_TEAM_TIME: 'price.teamTime',
   MEASURE_AUTOMATED_TIME: 'price.automatedTime',
   MEASURE_BOT_TIME: 'price.botTime',
+  MEASURE_INTERPRETER_TIME: 'price.interpreterTime',
   MEASURE_CONTACTS: 'price.contacts',
   MEASURE_RESULTS: 'price.results',
   MEASURE_MESSAGES: 'price.messages',
@@ -85,6 +86,7 @@ function usePriceRules(company: string, currency: string): (price: Price) => (st
   const { list, number } = useFormats();
   const { time } = useLineText(currency);
   const [name, result, activities] = [useNames(company), useResultNames(company), useActivityText()];
+  const languageName = useLanguageName();
   const seconds = (ms: string) => time(BigInt(ms), '1');
   const whenSet = (id: MessageId, ms: string) => ms !== '0' && t(id, { time: seconds(ms) });
   const increments = ({ steps }: Price) => {
@@ -103,6 +105,10 @@ function usePriceRules(company: string, currency: string): (price: Price) => (st
     return [
       measure !== null && t(measure),
       timed(it) && it.activities.length > 0 && t('price.counts', { what: activities(it.activities) }),
+      it.measure === 'MEASURE_INTERPRETER_TIME' &&
+        t(it.languages.length > 0 ? 'price.languages' : 'price.otherLanguages', {
+          languages: list(it.languages.map(languageName)),
+        }),
       it.queues.length > 0 && t('price.queues', { queues: list(it.queues.map(name)) }),
       it.wrapUpCodes.length > 0 && t('price.codes', { results: list(it.wrapUpCodes.map(result)) }),
       ...(timed(it) ? increments(it) : []),

@@ -7,7 +7,7 @@ import type { ReactNode } from 'react';
 import { threadQuery } from '../../../api/desk/threads';
 import { useNames, useResultNames } from '../../../api/names';
 import { Problem } from '../../../api/problem';
-import { contactQuery, type Contact, type Fact } from '../../../api/queries';
+import { contactQuery, type Contact } from '../../../api/queries';
 import { Missing } from '../../../app/routes/Missing';
 import { useMay } from '../../../app/session';
 import { useTitle } from '../../../app/title';
@@ -23,10 +23,10 @@ import { outcomeId } from '../../../report/contacts/outcome';
 import { Recordings } from '../../../report/recordings/Recordings';
 import { counted, merged, phases } from '../../../report/contacts/seconds';
 import { Story } from '../../../report/contacts/Story';
-import { resolvedByBot } from '../../../report/contacts/story';
 import { ThreadMessages, Transcript } from '../../../report/threads/Transcript';
 import { ScoreContact } from '../../quality/ScoreContact';
 import { CallCost, useCharges } from './CallCost';
+import { InterpreterCalls } from './InterpreterCalls';
 import { Segments } from './Segments';
 
 /** One contact: a sentence, its seconds, its segments and notes, its story and its cost. */
@@ -46,10 +46,10 @@ export function Call(): ReactNode {
   const spans = merged(items.filter((it) => it.billedMs !== '0' || it.breakdown).flatMap((it) => counted(it, facts)));
   return (
     <main id="main" className="page call">
-      <h1>{contact ? <Summary company={company} of={contact} facts={facts} /> : t('call.title')}</h1>
+      <h1>{contact ? <Summary company={company} of={contact} /> : t('call.title')}</h1>
       {contact && <Particulars company={company} of={contact} />}
       <Late of={read} />
-      <Seconds phases={phases(facts, read.dataUpdatedAt)} counted={spans} addedMs={0} />
+      <Seconds phases={phases(facts, read.dataUpdatedAt, contact?.interpreterCalls)} counted={spans} addedMs={0} />
       {evaluates && contact && contact.endedAtMs !== '0' && contact.agentSegments.length > 0 && (
         <ScoreContact company={company} contact={id} />
       )}
@@ -60,6 +60,7 @@ export function Call(): ReactNode {
           <Notes company={company} of={contact} />
           <Answers of={contact} />
           <Segments company={company} of={contact} />
+          <InterpreterCalls of={contact} />
           <LegQuality company={company} legs={legs} />
           <div className="columns-2">
             <section>
@@ -92,13 +93,13 @@ export function ThreadPage(): ReactNode {
   );
 }
 
-function Summary({ company, of, facts }: { company: string; of: Contact; facts: Fact[] }): ReactNode {
+function Summary({ company, of }: { company: string; of: Contact }): ReactNode {
   const t = useText();
   const { list } = useFormats();
   const name = useNames(company);
   const waited = duration(Number(of.waitedMs));
   const handlers = of.agentSegments.filter((it) => it.role !== 'consulted' && it.role !== 'conference');
-  if (handlers.length === 0) return t(resolvedByBot(facts) ? 'story.botResolved' : outcomeId(of), { waited });
+  if (handlers.length === 0) return t(outcomeId(of), { waited });
   if (of.endedAtMs === '0') return t('call.talks', { agent: name(of.agentId) });
   const agent = list([...new Set(handlers.map((it) => name(it.agentId)))]);
   const talked = duration(Number(of.talkedMs));

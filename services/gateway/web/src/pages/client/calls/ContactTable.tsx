@@ -18,7 +18,7 @@ import { Why } from '../../../parts/Why';
 import { useCaller } from '../../../report/contacts/caller';
 import { chain, queuesOf, span, waitOf } from '../../../report/contacts/contactColumns';
 import { CHANNELS, ORIGINS, resultText, translated } from '../../../report/contacts/contactWords';
-import { outcomeId } from '../../../report/contacts/outcome';
+import { outcomeId, resolvedByBot } from '../../../report/contacts/outcome';
 
 type Subject = components['schemas']['trunkline.channels.v1.ContactSubject'];
 
@@ -156,7 +156,7 @@ function Agent({ of }: { of: Contact }): ReactNode {
     <Lines
       first={chain(of.agentSegments.map((it) => name(it.agentId)))}
       second={[outcome, result].filter(Boolean).join(' · ')}
-      tone={completed || of.endedAtMs === '0' ? 'quiet' : 'missed'}
+      tone={completed || resolvedByBot(of) || of.endedAtMs === '0' ? 'quiet' : 'missed'}
     />
   );
 }

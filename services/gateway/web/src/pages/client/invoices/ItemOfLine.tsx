@@ -82,7 +82,11 @@ function ContactItem({ company, item, line, bill }: Omit<Props, 'itemId'> & { it
         </p>
       )}
       <Late of={read} />
-      <Seconds phases={phases(facts, read.dataUpdatedAt)} counted={spans} addedMs={roundingMs(item)} />
+      <Seconds
+        phases={phases(facts, read.dataUpdatedAt, contact?.interpreterCalls)}
+        counted={spans}
+        addedMs={roundingMs(item)}
+      />
       <Cost item={item} lines={bill.lines} currency={bill.currency} />
       <Recordings company={company} contact={item.contactId} facts={facts} />
       {contact && <Story company={company} contact={contact} facts={facts} counted={spans} />}

@@ -13,8 +13,8 @@ import type { Dock } from './Dock';
 import { useLineStatus, type Line } from './line';
 import { RecordingControls, RecordingState } from './RecordingControls';
 
-/** The row of call controls. A control that does not apply now is disabled, so that none moves. */
-export function CallControls({ of, dock }: { of: Line; dock: Dock }): ReactNode {
+/** The row of call controls. A control that does not apply now is disabled, so that none moves. `children` come last. */
+export function CallControls({ of, dock, children }: { of: Line; dock: Dock; children?: ReactNode }): ReactNode {
   const t = useText();
   const { call, control } = of;
   if (of.ringing) {
@@ -46,6 +46,7 @@ export function CallControls({ of, dock }: { of: Line; dock: Dock }): ReactNode 
         <Control {...conference} disabled={!leads(of)} {...dock.toggle('conference')} />
       )}
       <RecordingControls of={of} />
+      {children}
       <HangUp of={of} />
     </div>
   );

@@ -15,7 +15,7 @@ export function CallDock({ of, dock: { open, close } }: { of: Line; dock: Dock }
   const { agentId, call, control } = of;
   const joinWhenAnswered = useJoinWhenAnswered(of);
   if (open === 'keypad' && call && !of.ringing) return <Keypad of={of} close={close} />;
-  if (!open || !call || !leads(of) || call.consultation) return null;
+  if (!open || open === 'interpreter' || !call || !leads(of) || call.consultation) return null;
   // The note goes with the call.
   const consult = (to: TransferTarget) => saveDraft(of, 'publishNote').then(() => control.consult(to));
   const transfer = (to: TransferTarget) => saveDraft(of, 'publishNote').then(() => control.transfer(to));

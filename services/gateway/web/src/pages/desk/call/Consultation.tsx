@@ -2,7 +2,7 @@ import { useState, type ReactNode } from 'react';
 
 import { useNames } from '../../../api/names';
 import { phone } from '../../../format/names';
-import { useText } from '../../../i18n/text';
+import { useLanguageName, useText } from '../../../i18n/text';
 import { Since } from '../../../parts/Since';
 import { StateMark } from '../../staff/AgentState';
 import { Command } from '../Command';
@@ -12,14 +12,22 @@ import { saveDraft, type Line } from './line';
 export function Consultation({ of, customer }: { of: Line; customer: string }): ReactNode {
   const t = useText();
   const name = useNames();
+  const languageName = useLanguageName();
   const { call, control } = of;
   const consultation = call?.consultation;
   const phase = consultation?.phase.replace('CONSULTATION_PHASE_', '') ?? '';
-  const party = consultation ? name(consultation.agentId || consultation.queueId) || phone(consultation.number) : '';
-  // The party that was ringing last. If the consultation ends while this is set, the party has not answered.
-  const [ringing, setRinging] = useState({ party: '', cancelled: false });
-  const ringsNow = phase === 'RINGING' ? party : '';
-  if (consultation ? ringsNow !== ringing.party : ringing.cancelled) setRinging({ party: ringsNow, cancelled: false });
+  const lineId = consultation?.interpreterLineId;
+  const party = lineId
+    ? [
+        t('interpreter.party', { language: languageName(consultation.interpreterLanguage) }),
+        ...(call?.interpreterLines ?? []).filter((it) => it.lineId === lineId).map((it) => it.name),
+      ].join(' · ')
+    : consultation && (name(consultation.agentId || consultation.queueId) || phone(consultation.number));
+  // What to say of the party that was ringing last. If the consultation ends while this is set, the party has not answered.
+  const [ringing, setRinging] = useState({ notice: '', cancelled: false });
+  const notice =
+    phase === 'RINGING' ? t(lineId ? 'interpreter.unanswered' : 'transfer.unanswered', { name: party ?? '' }) : '';
+  if (consultation ? notice !== ringing.notice : ringing.cancelled) setRinging({ notice, cancelled: false });
 
   if (call?.role === 'CALL_ROLE_CONSULTED') {
     return (
@@ -31,7 +39,7 @@ export function Consultation({ of, customer }: { of: Line; customer: string }): 
   if (!consultation) {
     return (
       <p className="missed" role="alert">
-        {ringing.party && t('transfer.unanswered', { name: ringing.party })}
+        {ringing.notice}
       </p>
     );
   }
@@ -40,6 +48,8 @@ export function Consultation({ of, customer }: { of: Line; customer: string }): 
     return control.send('resume');
   };
   const complete = () => saveDraft(of).then(() => control.send('handOver'));
+  const twoWay = phase === 'TALKING' || phase === 'HELD';
+  const back = phase === 'CONFERENCE' ? 'transfer.drop' : 'transfer.back';
   const states = {
     customer: phase === 'RINGING' || phase === 'TALKING' ? 'hold' : 'talking',
     party: phase === 'RINGING' ? 'ringing' : phase === 'HELD' ? 'hold' : 'talking',
@@ -57,20 +67,27 @@ export function Consultation({ of, customer }: { of: Line; customer: string }): 
         </p>
         <p>
           <StateMark of={states.party} />
-          <b>{party}</b> {t('transfer.party', { state: states.party })}
+          <b>{party}</b>{' '}
+          {consultation.sendingDigits ? `· ${t('interpreter.sending')}` : t('transfer.party', { state: states.party })}
         </p>
       </div>
       <span className="quiet" role="timer">
         <Since at={consultation.sinceMs} />
       </span>
-      <Command
-        title={t('transfer.swap')}
-        shortcut="Alt+S"
-        disabled={phase !== 'TALKING' && phase !== 'HELD'}
-        act={() => control.send('swap')}
-      />
-      <Command title={t(phase === 'CONFERENCE' ? 'transfer.drop' : 'transfer.back')} shortcut="Alt+B" act={cancel} />
-      <Command title={t('transfer.complete')} className="main" shortcut="Alt+T" act={complete} />
+      <Command title={t('transfer.swap')} shortcut="Alt+S" disabled={!twoWay} act={() => control.send('swap')} />
+      <Command title={t(lineId ? 'interpreter.hangUp' : back)} shortcut="Alt+B" act={cancel} />
+      {/* The caller cannot be left with an interpreter. */}
+      {lineId ? (
+        <Command
+          title={t('interpreter.join')}
+          className="main"
+          shortcut="Alt+C"
+          disabled={!twoWay}
+          act={() => control.send('join')}
+        />
+      ) : (
+        <Command title={t('transfer.complete')} className="main" shortcut="Alt+T" act={complete} />
+      )}
     </div>
   );
 }

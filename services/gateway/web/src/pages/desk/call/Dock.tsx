@@ -4,7 +4,7 @@ import { useText } from '../../../i18n/text';
 import { Icon } from '../Icon';
 import { useTabState } from '../tabState';
 
-export type DockKind = 'keypad' | 'transfer' | 'conference' | 'colleagues';
+export type DockKind = 'keypad' | 'transfer' | 'conference' | 'interpreter' | 'colleagues';
 
 /** The pane on the right. It covers nothing, and closing it returns the focus to the control that opened it. */
 export interface Dock {

@@ -15,7 +15,6 @@ import { isConnected, isVoice, slotState } from '../../staff/activity';
 import { useSlotStatus } from '../../staff/AgentState';
 import { CallControls, CallMeters, CallStatus } from '../call/CallControls';
 import { CallDock } from '../call/CallDock';
-import { Consultation } from '../call/Consultation';
 import { DockPane, useDock } from '../call/Dock';
 import type { Line } from '../call/line';
 import { caseWorkReason } from '../caseWork';
@@ -30,6 +29,11 @@ import { Scripts } from './Scripts';
 import { useContact } from './useContact';
 import { WrapUpControls } from './WrapUpControls';
 
+/** It is loaded at once, so that no call waits for it. */
+const thirdParty = import('../call/thirdParty');
+const Consultation = lazy(() => thirdParty.then((it) => ({ default: it.Consultation })));
+const InterpreterButton = lazy(() => thirdParty.then((it) => ({ default: it.InterpreterButton })));
+const InterpreterDock = lazy(() => thirdParty.then((it) => ({ default: it.InterpreterDock })));
 const LeadOfCall = lazy(() => import('../lead/LeadOfCall').then((it) => ({ default: it.LeadOfCall })));
 const EarlierThread = lazy(() => import('../thread/EarlierThread').then((it) => ({ default: it.EarlierThread })));
 const ThreadPanes = lazy(() => import('../thread/ThreadPanes').then((it) => ({ default: it.ThreadPanes })));
@@ -99,8 +103,14 @@ export function Work({ agentId, slot, line, item, news, Knowledge }: Props): Rea
           <>
             <CallStatus of={line} />
             <CallMeters of={line} recorded={recorded} />
-            <CallControls of={line} dock={dock} />
-            <Consultation of={line} customer={customer} />
+            <CallControls of={line} dock={dock}>
+              <Suspense>
+                <InterpreterButton of={line} dock={dock} />
+              </Suspense>
+            </CallControls>
+            <Suspense>
+              <Consultation of={line} customer={customer} />
+            </Suspense>
           </>
         ) : (
           <>
@@ -155,6 +165,11 @@ export function Work({ agentId, slot, line, item, news, Knowledge }: Props): Rea
           </section>
           {knowledge}
           {line ? <CallDock of={line} dock={dock} /> : transfer}
+          {line && (
+            <Suspense>
+              <InterpreterDock of={line} dock={dock} />
+            </Suspense>
+          )}
           {earlierId && !(line ? dock.open : transfer) && (
             <DockPane title={t('thread.earlier')} close={() => setEarlierId('')}>
               <Suspense>

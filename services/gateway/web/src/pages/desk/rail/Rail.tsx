@@ -63,6 +63,7 @@ export function Rail({ outdated, ...work }: ComponentProps<typeof WorkList> & { 
               ['Alt S', 'transfer.swap'],
               ['Alt B', 'transfer.back'],
               ['Alt C', 'transfer.conference'],
+              ['Alt U', 'interpreter.call'],
               ['Alt R', 'shortcuts.recording'],
               ['Alt X, Alt X', 'control.hangUp'],
               ['Alt O', 'campaign.desk.machine'],

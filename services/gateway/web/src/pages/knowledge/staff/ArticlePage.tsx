@@ -6,13 +6,13 @@ import { saveArticle, versionQuery, type Version } from '../../../api/knowledge/
 import type { Article } from '../../../api/knowledge/desk';
 import { useNames } from '../../../api/names';
 import { useMay } from '../../../app/session';
-import { useFormats, useText } from '../../../i18n/text';
+import { useFormats, useLanguageName, useText } from '../../../i18n/text';
 import { Action } from '../../../parts/Action';
 import { Late } from '../../../parts/Late';
 import { Rows } from '../../../parts/Rows';
 import { ArticleText } from '../ArticleText';
 import { spanText, toggleArchived } from './draft';
-import { languageName, State, To, useRefresh } from './parts';
+import { State, To, useRefresh } from './parts';
 
 /** A version of an article. One that waits for approval stands beside the published one. */
 export function ArticlePage({ company, id, version }: { company: string; id: string; version: number }): ReactNode {
@@ -84,13 +84,14 @@ export function ArticlePage({ company, id, version }: { company: string; id: str
 export function VersionText({ of: { article, html }, titled }: { of: Version; titled: boolean }): ReactNode {
   const t = useText();
   const { dayTime, locale } = useFormats();
+  const languageName = useLanguageName();
   const name = useNames(article?.companyId);
   if (!article?.properties) return null;
   const { title, language, keywords, publishAtMs, expiresAtMs, news } = article.properties;
   const facts = [
     [t('knowledge.title'), titled && title],
     [t('action.reason'), article.reason],
-    [t('shell.language'), languageName(language, locale)],
+    [t('shell.language'), languageName(language)],
     [t('knowledge.keywords'), keywords],
     [t('knowledge.publishAt'), publishAtMs && dayTime(publishAtMs)],
     [t('knowledge.expiresAt'), expiresAtMs && dayTime(expiresAtMs)],

@@ -7,14 +7,14 @@ import type { Article } from '../../../api/knowledge/desk';
 import { Missing } from '../../../app/routes/Missing';
 import { useMay } from '../../../app/session';
 import { useTitle } from '../../../app/title';
-import { useFormats, useText } from '../../../i18n/text';
+import { useFormats, useLanguageName, useText } from '../../../i18n/text';
 import { DataTable, type Column } from '../../../parts/DataTable';
 import { Late } from '../../../parts/Late';
 import { Hits, QUERY_LENGTH_MAX, useDebounced } from '../ArticleText';
 import { ArticlePage } from './ArticlePage';
 import { EditorPage } from './Editor';
 import { FolderImport } from './FolderImport';
-import { ApproveAll, languageName, ROUTE, State, To, useGo } from './parts';
+import { ApproveAll, ROUTE, State, To, useGo } from './parts';
 import { Usage } from './Usage';
 
 const VIEWS = ['articles', 'news', 'pending', 'usage', 'import', 'edit', 'compose'];
@@ -111,7 +111,8 @@ function Search({ company, news }: { company: string; news: boolean }): ReactNod
 
 function List({ company, news, pending = false }: { company: string; news: boolean; pending?: boolean }): ReactNode {
   const t = useText();
-  const { dayTime, locale } = useFormats();
+  const { dayTime } = useFormats();
+  const languageName = useLanguageName();
   const read = useQuery(articlesQuery(company, news, pending));
   const title = t(news ? 'agentNews.title' : 'knowledge.articles');
   const columns: Column<Article>[] = [
@@ -138,7 +139,7 @@ function List({ company, news, pending = false }: { company: string; news: boole
           id: 'language',
           title: t('shell.language'),
           wide: true,
-          cell: (it) => languageName(it.properties?.language ?? '', locale),
+          cell: (it) => languageName(it.properties?.language ?? ''),
         },
     { id: 'author', title: t('knowledge.author'), wide: true, cell: (it) => it.authorName || '–' },
     {

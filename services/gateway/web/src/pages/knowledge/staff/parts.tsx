@@ -6,7 +6,7 @@ import { decideArticle, KNOWLEDGE } from '../../../api/knowledge/articles';
 import type { Article } from '../../../api/knowledge/desk';
 import { useMay } from '../../../app/session';
 import { sortedByName } from '../../../format/text';
-import { useFormats, useText } from '../../../i18n/text';
+import { useLanguageName, useText } from '../../../i18n/text';
 import { Action } from '../../../parts/Action';
 
 declare module '@tanstack/react-router' {
@@ -47,17 +47,8 @@ export function useLeaveQuestion(question: string | false): void {
   useEffect(() => (question ? history.block({ blockerFn: () => !confirm(question) }) : undefined), [question, history]);
 }
 
-export function languageName(tag: string, locale: string): string {
-  try {
-    return new Intl.DisplayNames(locale, { type: 'language' }).of(tag) ?? tag;
-  } catch {
-    return tag;
-  }
-}
-
 export function LanguageField(props: { label: string; value: string; set: (tag: string) => void }): ReactNode {
-  const { locale } = useFormats();
-  const name = (tag: string) => languageName(tag, locale);
+  const name = useLanguageName();
   return (
     <label>
       {props.label}

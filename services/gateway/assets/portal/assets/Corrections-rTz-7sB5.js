@@ -1,0 +1,1 @@
+export{n as EarlierState}from"./Corrections-Ca6FWw5w.js";

@@ -1,0 +1,1 @@
+export{t as EarlierThread}from"./EarlierThread-B7K5zu1d.js";

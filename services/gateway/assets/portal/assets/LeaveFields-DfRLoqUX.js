@@ -1,1 +1,0 @@
-import{ht as e}from"./parts-Cj36NnPC.js";import{V as t}from"./fields-DHEWGh4Q.js";import{V as n}from"./packages-BQr7ryd-.js";var r=n();function i(){let n=e();return r.jsxs(r.Fragment,{children:[r.jsx(t,{name:`first`,label:n(`roster.firstDay`),isRequired:!0}),r.jsx(t,{name:`last`,label:n(`roster.lastDay`)})]})}export{i as t};

@@ -1,1 +1,0 @@
-export{t as default}from"./ProviderFaults-aCo28673.js";

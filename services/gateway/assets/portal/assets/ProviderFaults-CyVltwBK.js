@@ -1,0 +1,1 @@
+export{t as default}from"./ProviderFaults-B7h1m1z-.js";

@@ -1,1 +1,0 @@
-import{F as e}from"./packages-BQr7ryd-.js";import{et as t}from"./parts-Cj36NnPC.js";function n(){return e(t()).data?.notReadyReasons}export{n as t};

@@ -1,0 +1,1 @@
+export{a as signIn}from"./signIn-uCX1QRX7.js";
