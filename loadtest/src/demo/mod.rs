@@ -3,6 +3,7 @@
 mod campaigns;
 mod chats;
 mod history;
+mod interpreters;
 mod knowledge;
 mod links;
 mod mail;
@@ -84,6 +85,7 @@ async fn prepare(
         document = roster::with_live_calls(&document, endpoints.carrier());
         document = chats::with_chats(&document, site_address);
         document = campaigns::with_campaigns(&document);
+        document = interpreters::with_interpreters(&document);
         document = stand_ins.add_to(&mail::with_mail(&document));
     }
     document = names::with_names(&document);
@@ -118,10 +120,15 @@ async fn prepare(
         .await?;
         let evaluations = Box::pin(quality::add_evaluations(&cluster, &recorded, options.seed)).await?;
         stand_ins::await_deliveries(&cluster).await?;
+        interpreters::start(&cluster).await?;
         campaigns::start(&cluster, &options.dir).await?;
         summary.extend([
             ("evaluations", evaluations),
-            ("stand-ins", "mail, Telegram, a CRM, and a speech server that writes sample text".to_owned()),
+            (
+                "stand-ins",
+                "mail, Telegram, a CRM, an interpreter, and a speech server that writes sample text"
+                    .to_owned(),
+            ),
             ("now", format!("{} of 60 agents take calls, in three teams", simulation.agent_count())),
             (
                 "take a call",

@@ -15,12 +15,12 @@ use tokio::time::{Instant, MissedTickBehavior};
 use trunkline_rig::http::{Rest, field, int, list, text};
 use trunkline_rig::{Cluster, Failure, PATIENCE, unix_ms, until};
 
-use super::campaigns;
 use super::history::CLIENTS;
 use super::mail::CUSTOMERS;
 use super::roster::{self, BOOKINGS_NUMBER, MENU_NUMBER, RosterAgent, VISITOR, VISITOR_NUMBER};
 use super::speech::{Side, Voices};
 use super::user_agent::{Dialog, UserAgent};
+use super::{campaigns, interpreters};
 use crate::plan::{OPERATOR_KEY, Rng};
 use crate::stage::{agent_does, say};
 
@@ -441,8 +441,12 @@ impl SimulatedFloor {
         Ok(())
     }
 
-    /// A callback, or an agent's call to an external number.
+    /// A callback, or an agent's call to an external number or an interpreter line.
     async fn customer_answers(&self, mut call: Dialog) -> Result<(), Failure> {
+        if interpreters::is_called(&call) {
+            interpreters::answer(call, self.voices.add(Side::Agent)?).await;
+            return Ok(());
+        }
         if call
             .invite()
             .is_some_and(|it| it.header("from").is_some_and(|it| it.contains(campaigns::CALLER_ID)))

@@ -71,6 +71,26 @@ export const AGENT_ROWS: RowTests = {
     });
   },
 
+  'bringing an interpreter into a call': async (page, cluster) => {
+    const work = await takeCall(page);
+    const { contactId: contact_id } = await cluster.slot(ANNA, 'TALKING');
+    await button(work, /^Interpreter/).click();
+    await button(page.getByRole('region', { name: 'Interpreter', exact: true }), 'Spanish').click();
+    await button(page, /^Join/).click();
+    await expect(page.getByRole('group', { name: 'Conference' })).toContainText(/Interpreter: Spanish.*on the line/);
+    await button(page, /^Hang up on the interpreter/).click();
+    await button(work, /^Interpreter/).waitFor();
+    await button(work, /^Hang up/).click();
+    await endShiftInWrapUp(page);
+    await until('the contact has the interpreter’s time', async () => {
+      const { contact } = await cluster.get('/v1/companies/{company_id}/contacts/{contact_id}', {
+        ...AURORA,
+        contact_id,
+      });
+      return contact?.interpreterCalls.some((it) => it.language === 'es' && it.interpretedMs !== '0');
+    });
+  },
+
   'calling a lead with preview': async (page, cluster) => {
     await button(page, 'Start shift').click();
     await button(page, /^Use this browser/).click();
