@@ -82,6 +82,7 @@ fn around(
         campaigns: Vec::new(),
         webhooks: Vec::new(),
         interpreter_lines: Vec::new(),
+        drafts: None,
         approvals: Vec::new(),
         exam: None,
         trial: None,

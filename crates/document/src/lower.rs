@@ -328,6 +328,7 @@ impl Lower {
             personal_day_count,
             contact_day_count,
             speech: self.speech(at, node),
+            drafts: self.drafts(at, node),
             recording_day_count,
             recordings_held,
             test: node.test,

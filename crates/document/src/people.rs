@@ -1,5 +1,6 @@
 //! The people who sign in at the portal, and what agents see and say at their desks.
 
+use trunkline_model::facts::quality::DraftSettings;
 use trunkline_model::facts::{
     Person, PhraseRule, Role, Script, ScriptBranch, ScriptField, ScriptFieldKind, ScriptPage, SpeechSettings,
     WrapUpCode,
@@ -107,6 +108,16 @@ impl Lower {
             .as_ref()
             .map(|node| self.one(format!("{at}.speech"), node, read).wanted)
             .unwrap_or_default()
+    }
+
+    pub(super) fn drafts(&mut self, at: &str, node: &schema::Company) -> Option<Box<DraftSettings>> {
+        let read = |it: &mut Self, at: &str, node: &schema::script::Drafts| DraftSettings {
+            server: it.text(at, "server", &node.server),
+            summarised: node.summaries,
+            evaluated: node.evaluations,
+            token_count_max: it.whole(at, "monthly_tokens", Some(&node.monthly_tokens), "a number of tokens"),
+        };
+        node.drafts.as_ref().map(|node| Box::new(self.one(format!("{at}.drafts"), node, read).wanted))
     }
 
     fn phrase(&mut self, at: &str, node: &schema::script::Phrase) -> PhraseRule {

@@ -254,6 +254,7 @@ fn company(it: &Company) -> Map {
         .part("exam", it.exam.as_deref().map(oversight::exam))
         .part("trial", it.trial.as_deref().map(oversight::trial))
         .filled("speech", script::speech(&it.speech))
+        .part("drafts", it.drafts.as_deref().map(script::drafts))
         .part("invoicing", it.invoicing.as_deref().map(|invoicing| parties::invoicing(invoicing, &it.name)))
         .parts("wrap_up_codes", codes)
         .parts("campaigns", it.campaigns.iter().map(campaign::campaign))

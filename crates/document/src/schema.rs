@@ -294,6 +294,8 @@ parts! {
         retention: Option<Spanned<Retention>> = NOTHING, "keys";
         /// Whether its recordings are transcribed, and the phrases to look for.
         speech: Option<Spanned<script::Speech>> = NOTHING, "keys";
+        /// Its consent to drafts by a language model. Without it, no text goes to one.
+        drafts: Option<Spanned<script::Drafts>> = NOTHING, "keys";
         /// How it is invoiced. Without it, its months have no invoice.
         invoicing: Option<Spanned<Invoicing>> = NOTHING, "keys";
         /// What changes only with the approval of one of its managers. A change of a list that is not empty needs approval too.

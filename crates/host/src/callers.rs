@@ -255,6 +255,10 @@ const TABLE: &[(&str, &[Row])] = &[
     ("trunkline.quality.v1.SpeechService", &[
         (&[Gateway], &["GetCallTranscript", "SearchTranscripts", "GetSpeechReport"]),
     ]),
+    ("trunkline.quality.v1.DraftService", &[
+        (&[Gateway], &["RequestOwnSummary", "GetOwnSummary", "RequestSummary", "GetSummary"]),
+        (&[Gateway], &["GetEvaluationDraft", "GetDraftAgreement", "GetDraftUsage"]),
+    ]),
     ("trunkline.quality.v1.EvaluationService", &[
         (&[Reporting], &["ExportComments"]),
         (&[Gateway], &[

@@ -68,5 +68,18 @@ pub(super) fn quality(fact: &Fact) -> String {
         Fact::TranscriptionFailed { recording, reason, .. } => {
             format!("recording {recording} gets no transcript: {reason}")
         }
+
+        // Drafts by a language model.
+        Fact::SummaryRequested { .. } => "summary requested".to_owned(),
+        Fact::SummaryDrafted { usage, .. } => {
+            format!("summary drafted by {}, tokens: {}", usage.model, usage.token_count)
+        }
+        Fact::EvaluationDrafted { evaluation_id, usage, .. } => {
+            format!("{} drafted by {}, tokens: {}", short(evaluation_id), usage.model, usage.token_count)
+        }
+        Fact::DraftFailed { evaluation_id: Some(evaluation_id), failure, .. } => {
+            format!("{} gets no draft: {}", short(evaluation_id), failure.as_str())
+        }
+        Fact::DraftFailed { failure, .. } => format!("no summary: {}", failure.as_str()),
     }
 }

@@ -3,6 +3,7 @@
 use serde::Deserialize;
 use trunkline_runtime_host::cell_host::HostSettings;
 
+use crate::drafts::LlmConfig;
 use crate::speech::SpeechConfig;
 
 /// Section `quality`.
@@ -18,6 +19,8 @@ pub struct QualityConfig {
     pub copy_every_count: u64,
     /// The speech-to-text server.
     pub speech: SpeechConfig,
+    /// The server of the language model.
+    pub llm: LlmConfig,
 }
 
 impl Default for QualityConfig {
@@ -27,6 +30,7 @@ impl Default for QualityConfig {
             cache_bytes: 16 << 20,
             copy_every_count: 20_000,
             speech: Default::default(),
+            llm: Default::default(),
         }
     }
 }
@@ -39,7 +43,7 @@ impl QualityConfig {
     pub fn check(&self) -> Result<(), String> {
         self.host().check()?;
         self.speech.check().map_err(|reason| format!("speech.{reason}"))?;
-        Ok(())
+        self.llm.check().map_err(|reason| format!("llm.{reason}"))
     }
 
     pub(crate) fn host(&self) -> HostSettings {

@@ -9,11 +9,14 @@
 //! | each week's sample, and each month's terms and KPIs | `schedule.rs` |
 //! | gRPC | `api/` |
 //! | speech analytics | `speech/` |
+//! | drafts by a language model | `drafts/` |
 //! | report passed exams to the directory | `exam_passes.rs` |
 
 mod api;
 mod config;
+mod drafts;
 mod exam_passes;
+mod outside_server;
 mod port;
 mod schedule;
 mod service;
@@ -27,6 +30,7 @@ use trunkline_runtime::shutdown::Shutdown;
 use trunkline_runtime_host::platform::{Platform, ServiceFuture};
 
 pub use crate::config::QualityConfig;
+pub use crate::drafts::LlmConfig;
 use crate::service::{Cells, Context};
 pub use crate::speech::SpeechConfig;
 

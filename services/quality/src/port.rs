@@ -4,10 +4,12 @@ use std::ops::Deref;
 
 use tokio::sync::watch;
 use tonic::Status;
+use trunkline_channels_api::v1::thread_service_client::ThreadServiceClient;
+use trunkline_channels_api::v1::{GetTranscriptRequest, GetTranscriptResponse};
 use trunkline_model::kernel::rows::Rows;
 use trunkline_model::vocabulary::{CompanyId, ContactId, SEALED_PREFIX};
 use trunkline_quality_rules::{Decision, contact};
-use trunkline_runtime::grpc::{RejectionKind, status_of};
+use trunkline_runtime::grpc::{MESSAGE_BYTES_MAX, REQUEST_TIME_MAX, RejectionKind, status_of};
 use trunkline_runtime_host::cell_host::CellPort;
 use trunkline_runtime_host::cell_host::request::blocking;
 
@@ -49,6 +51,19 @@ impl Port {
     /// The name of an author, as the company may read it.
     pub fn person_name(&self, login: &str, company_id: &CompanyId) -> String {
         self.context().with_directory(|directory, now| directory.person_name(login, company_id, now))
+    }
+
+    /// Asks channels for a page of a contact's thread.
+    pub async fn transcript_page(
+        &self,
+        request: &GetTranscriptRequest,
+    ) -> Result<GetTranscriptResponse, Status> {
+        let page = self.context().channels.ask(Some(self.cell()), REQUEST_TIME_MAX, |channel, _| async {
+            let mut client =
+                ThreadServiceClient::new(channel).max_decoding_message_size(4 * MESSAGE_BYTES_MAX);
+            client.get_transcript(request.clone()).await
+        });
+        Box::pin(page).await
     }
 
     /// Masks card numbers in texts about a contact, and seals them with the contact's key, so that they are erased with it.

@@ -106,6 +106,7 @@ impl CellService for Context {
     fn spawn_workers(port: &Port, workers: &mut JoinSet<()>) {
         workers.spawn(Box::pin(crate::schedule::run(port.clone())));
         workers.spawn(crate::speech::run(port.clone()));
+        workers.spawn(crate::drafts::run(port.clone()));
         workers.spawn(crate::exam_passes::run(port.clone()));
     }
 }

@@ -47,6 +47,7 @@ fn sections() -> impl IntoIterator<Item = Section> {
         "dialler" "DiallerConfig" in "../../dialler/src/config.rs" = trunkline_dialler::DiallerConfig;
         "quality" "QualityConfig" in "../../quality/src/config.rs" = trunkline_quality::QualityConfig;
         "quality.speech" "SpeechConfig" in "../../quality/src/speech/server.rs" = trunkline_quality::SpeechConfig;
+        "quality.llm" "LlmConfig" in "../../quality/src/drafts/server.rs" = trunkline_quality::LlmConfig;
         "workforce" "WorkforceConfig" in "../../workforce/src/config.rs" = trunkline_workforce::WorkforceConfig;
         "directory" "DirectoryConfig" in "../../directory/src/service.rs" = trunkline_directory::DirectoryConfig;
         "gateway" "GatewayConfig" in "../../gateway/src/lib.rs" = trunkline_gateway::GatewayConfig;

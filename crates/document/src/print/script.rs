@@ -1,5 +1,6 @@
-//! Prints scripts, and the settings of speech analytics.
+//! Prints scripts, and the settings of speech analytics and drafts.
 
+use trunkline_model::facts::quality::DraftSettings;
 use trunkline_model::facts::{
     PhraseRule, Script, ScriptBranch, ScriptField, ScriptFieldKind, ScriptPage, SpeechSettings,
 };
@@ -60,4 +61,12 @@ pub(super) fn speech(it: &SpeechSettings) -> Map {
         .parts("phrases", it.phrases.iter().map(phrase))
         .flag("synthesize_values", it.values_synthesized)
         .flag("allow_bots", it.bots_allowed)
+}
+
+pub(super) fn drafts(it: &DraftSettings) -> Map {
+    Map::default()
+        .text("server", &it.server)
+        .flag("summaries", it.summarised)
+        .flag("evaluations", it.evaluated)
+        .number("monthly_tokens", i64::try_from(it.token_count_max).unwrap_or(i64::MAX))
 }

@@ -1,8 +1,8 @@
-//! The schema of scripts' pages and of speech analytics.
+//! The schema of scripts' pages, of speech analytics and of drafts.
 
 use serde_saphyr::Spanned;
 
-use super::Text;
+use super::{DocumentSchema, Text};
 use crate::keys::{NEEDED, NOTHING, parts};
 
 parts! {
@@ -69,6 +69,18 @@ parts! {
         synthesize_values: bool = "false", "`true` or `false`";
         /// Whether the company allows that its callers' audio and numbers go to the voice bots of its flows.
         allow_bots: bool = "false", "`true` or `false`";
+    }
+
+    /// The company's consent that its transcripts and messages go to a language model. See [Drafts](configure/drafts.md).
+    Drafts at "companies[].drafts" {
+        /// The host of `quality.llm.url`. Nothing is sent to another one.
+        server: Text = NEEDED, "a host name or an IP address";
+        /// Whether contacts get a summary and a suggested result.
+        summaries: bool = "false", "`true` or `false`";
+        /// Whether evaluations get drafted answers.
+        evaluations: bool = "false", "`true` or `false`";
+        /// The most tokens that its drafts use in a month.
+        monthly_tokens: DocumentSchema = NEEDED, "1 to 1,000,000,000,000";
     }
 
     /// A required or forbidden phrase.

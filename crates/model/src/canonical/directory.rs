@@ -6,7 +6,7 @@ use crate::facts::*;
 use crate::vocabulary::*;
 
 crate::canonical! {
-    checksum 888205
+    checksum 808874
     records {
         AdherenceRules { tolerance_ms, target_basis_points, outside_counted, break_reasons, training_reasons }
         Ageing { every_ms, by, most }
@@ -56,15 +56,16 @@ crate::canonical! {
         Company {
             company_id, name, cell, service_level_threshold_ms, share, lending, evaluation_forms, contact_reasons, terms,
             personal_day_count, contact_day_count, speech, recording_day_count, recordings_held, test, invoicing, wrap_up_codes,
-            campaigns, webhooks, approvals, exam, trial; interpreter_lines
+            campaigns, webhooks, approvals, exam, trial; interpreter_lines, drafts
         } + {
-            "interpreter_lines": Some(interpreter_lines).filter(|it| !it.is_empty())
+            "interpreter_lines": Some(interpreter_lines).filter(|it| !it.is_empty()), "drafts": drafts.as_ref()
         }
         Contract {
             contract_id, company_id, version, effective_at, currency, unit, price, price_per_ms, first_increment_ms, increment_ms,
             monthly_minimum, tariff, priced_per
         }
         Credit { term, bonus, point_basis_points, whole_points, prices, limit_basis_points, contact_count_max }
+        DraftSettings { server, summarised, evaluated, token_count_max }
         EmailInbox {
             address, sender_name, imap_url, smtp_url, user, oauth, plus_addressing, fallback_charset, form_senders, signature
         }

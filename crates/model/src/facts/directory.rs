@@ -306,6 +306,7 @@ pub struct Company {
     pub campaigns: Vec<super::campaigns::Campaign>,
     pub webhooks: Vec<Webhook>,
     pub interpreter_lines: Vec<InterpreterLine>,
+    pub drafts: Option<Box<super::quality::DraftSettings>>,
     /// What changes only with its approval, sorted.
     pub approvals: Vec<ApprovalScope>,
     pub exam: Option<Box<Exam>>,

@@ -104,6 +104,7 @@ pub fn company(name: &str) -> Company {
         campaigns: Vec::new(),
         webhooks: Vec::new(),
         interpreter_lines: Vec::new(),
+        drafts: None,
         approvals: Vec::new(),
         exam: None,
         trial: None,

@@ -139,6 +139,7 @@ pub(super) fn fields(fact: &DirectoryFact) -> Vec<Field> {
             ),
             optional("trial", it.trial.as_deref().map(oversight::trial_text)),
             field("speech", parties::speech_text(&it.speech)),
+            optional("drafts", it.drafts.as_deref().map(parties::drafts_text)),
             optional("invoicing", it.invoicing.as_deref().map(parties::invoicing_text)),
             list("wrap_up_codes", &it.wrap_up_codes.iter().map(code_text).collect::<Vec<_>>()),
             list("campaigns", &it.campaigns.iter().map(crate::campaigns::campaign_text).collect::<Vec<_>>()),

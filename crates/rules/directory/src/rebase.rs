@@ -86,7 +86,7 @@ carry! {
     }
     Company {
         company_id, name, cell, test, service_level_threshold_ms, share, personal_day_count, contact_day_count,
-        recording_day_count, recordings_held, speech,
+        recording_day_count, recordings_held, speech, drafts,
         invoicing,
         approvals, exam, trial,
         lending,

@@ -19,6 +19,7 @@ pub fn fold_quality(rows: &mut dyn RowsMut, recorded: &Recorded<QualityFact>) {
     crate::speech::fold_quality(rows, recorded);
     evaluations::fold(rows, recorded);
     evaluations::calibrations::fold(rows, recorded);
+    crate::drafts::fold(rows, recorded);
     figures::terms::fold(rows, recorded);
     figures::kpis::fold(rows, recorded);
     figures::contests::fold(rows, recorded);

@@ -6,6 +6,7 @@
 pub mod bots;
 mod contacts;
 mod decision;
+pub mod drafts;
 pub mod evaluations;
 pub mod exams;
 pub mod figures;

@@ -5,13 +5,15 @@
 use trunkline_model::facts::quality::{PhraseResult, QualityFact, SpeechPart};
 use trunkline_model::facts::{ContactFact, Recorded};
 use trunkline_model::kernel::rows::{Order, Rows, RowsMut, between, end_of, read, write};
-use trunkline_model::vocabulary::{AgentId, CompanyId, ContactId, Party, Timestamp};
+use trunkline_model::vocabulary::{AgentId, CompanyId, ContactId, Millis, Party, Timestamp};
 
 use crate::bots::talks_to_bot;
 use crate::contacts::DAY;
 
 /// The `target` of an evaluation that a phrase has selected.
 pub const PHRASE_TARGET: &str = "phrase";
+/// Older contacts are not analysed, so that a cluster's history is left alone when quality is first started.
+pub const ANALYSIS_AGE_MAX: Millis = Millis(7 * DAY.0);
 /// How many calls of an agent phrases select in a day of UTC. A badly worded phrase would select every call.
 const PICK_COUNT_MAX: u32 = 3;
 

@@ -99,6 +99,7 @@ metrics! {
     CAMPAIGN_ALARMS "trunkline.dialler.alarms" "Campaigns that the dialler has paused by an alarm, by cell; 0 on a standby.";
     CAMPAIGNS_OVER_LIMIT "trunkline.dialler.over_limit" "Running campaigns whose abandon rate is over their limit, by cell; 0 on a standby.";
     // webhooks
+    DRAFT_ATTEMPTS "trunkline.quality.drafts.attempts" "Attempts to make a draft with a language model, by kind and outcome.";
     SPEECH_ATTEMPTS "trunkline.quality.speech.attempts" "Attempts to analyse or transcribe a recording, by stage and outcome.";
     SPEECH_DELAY "trunkline.quality.speech.delay" "Seconds for which the oldest recording has waited, by cell and stage.";
     WEBHOOK_ATTEMPTS "trunkline.webhooks.attempts" "Requests to webhooks, by webhook and outcome.";

@@ -1,5 +1,6 @@
-//! Converts the pages of scripts, and the settings of speech analytics.
+//! Converts the pages of scripts, and the settings of speech analytics and drafts.
 
+use trunkline_model::facts::quality::DraftSettings;
 use trunkline_model::facts::{
     PhraseRule, ScriptBranch, ScriptField, ScriptFieldKind, ScriptPage, SpeechSettings,
 };
@@ -18,6 +19,8 @@ values!(ScriptFieldKind as wire::ScriptFieldKind [
 ]);
 message!(PhraseRule { forbidden, texts, queues | name as phrase });
 repeated!(PhraseRule);
+message!(DraftSettings { server, summarised, evaluated, token_count_max });
+optional_boxed!(DraftSettings);
 
 /// Absent when nothing is set, so that a company without them keeps its bytes.
 impl Field for SpeechSettings {

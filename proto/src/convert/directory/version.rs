@@ -57,6 +57,7 @@ use crate::convert::quality::has_choices_or_guidance;
 /// Version 34: prompts are texts, and companies allow their values on the text-to-speech server; an older reader would play nothing.
 /// Version 35: flows have voice bots, companies allow them, and contracts price their time; an older reader knows none of it.
 /// Version 36: companies have interpreter lines, and contracts price their time; an older reader knows neither.
+/// Version 37: companies consent to drafts by a language model; an older directory would drop the consent.
 pub(super) fn version_of(fact: &DirectoryFact) -> u32 {
     let below = |skill: &SkillLevel| skill.level < LEVEL_MAX;
     let plain_trunk =
@@ -68,6 +69,8 @@ pub(super) fn version_of(fact: &DirectoryFact) -> u32 {
     let of_bots = |it: &Price| it.measure == Measure::BotTime || it.activities.contains(&Activity::Bot);
     let of_interpreters = |it: &Price| it.measure == Measure::InterpreterTime;
     match fact {
+        DirectoryFact::CompanyDefined(it) if it.drafts.is_some() => 37,
+        DirectoryFact::ChangeProposed(it) if it.facts.iter().any(|it| version_of(it) == 37) => 37,
         DirectoryFact::CompanyDefined(it) if !it.interpreter_lines.is_empty() => 36,
         DirectoryFact::ContractDefined(it)
             if it.tariff.iter().flat_map(|it| &it.prices).any(of_interpreters) =>

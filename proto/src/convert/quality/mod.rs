@@ -1,6 +1,7 @@
 //! Converts the facts of the quality log.
 
 mod definitions;
+mod drafts;
 mod speech;
 pub mod trials;
 
@@ -11,12 +12,13 @@ use trunkline_model::facts::quality::{
 
 pub(super) use self::definitions::{defines_quality, has_choices_or_guidance};
 pub use self::definitions::{evaluation_form, kpi_metric};
+pub use self::drafts::{draft_answers, draft_failure};
 pub use self::speech::{read_phrase_results, speech_parts};
 use super::{DecodeError, Field};
 use crate::quality::v1 as wire;
 
 facts! {
-    QualityFact as quality_fact, body Quality, schema version 3 by version_of;
+    QualityFact as quality_fact, body Quality, schema version 4 by version_of;
     // Exams and trials.
     ExamBegun { company_id, agent_id, exam_id, exam_version, attempt_number, seed | deadline_at as deadline_at_ms }
     ExamSubmitted { company_id, agent_id, attempt_number, right_count, question_count, passed }
@@ -28,7 +30,7 @@ facts! {
     FormVersionAdopted { company_id, version, form }
     SampleDrawn { company_id, form_id, seed, part_count | from as from_ms, to as to_ms }
     EvaluationAssigned {
-        company_id, evaluation_id, contact_id, agent_id, queue_id, form_id, form_version, target
+        company_id, evaluation_id, contact_id, agent_id, queue_id, form_id, form_version, target, draft_requested
         | ended_at as ended_at_ms
     }
     EvaluationSubmitted { company_id, evaluation_id, contact_id, author, assessment }
@@ -55,12 +57,24 @@ facts! {
     RecordingAnalysed { company_id, contact_id, recording, parts, transcript_requested }
     TranscriptStored { company_id, contact_id, recording, model, masked_count, phrases }
     TranscriptionFailed { company_id, contact_id, recording, reason }
+
+    // Drafts by a language model.
+    SummaryRequested { company_id, contact_id }
+    SummaryDrafted { company_id, contact_id, usage, message_number, summary, wrap_up_code }
+    EvaluationDrafted { company_id, contact_id, evaluation_id, usage, answers }
+    DraftFailed { company_id, contact_id, evaluation_id, usage, failure }
 }
 
 /// Version 2: questions have choices and guidance; an older reader would refuse the form, or adopt it again without them.
 /// Version 3: corrections, and clients' appeals, which an older reader would take for the agent's.
+/// Version 4: drafts by a language model.
 fn version_of(fact: &QualityFact) -> u32 {
     match fact {
+        QualityFact::EvaluationAssigned { draft_requested: true, .. }
+        | QualityFact::SummaryRequested { .. }
+        | QualityFact::SummaryDrafted { .. }
+        | QualityFact::EvaluationDrafted { .. }
+        | QualityFact::DraftFailed { .. } => 4,
         QualityFact::FormVersionAdopted { form, .. } if has_choices_or_guidance(form) => 2,
         QualityFact::EvaluationCorrected { .. } => 3,
         QualityFact::AppealRaised { author, .. } if !author.is_empty() => 3,

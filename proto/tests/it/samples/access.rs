@@ -178,6 +178,19 @@ pub fn access() -> Vec<Sample<DirectoryFact>> {
             "company cmp_aurora defined, answered within 20 s counts",
         ),
         (
+            "drafts",
+            DirectoryFact::CompanyDefined(Company {
+                drafts: Some(Box::new(trunkline_model::facts::quality::DraftSettings {
+                    server: "llm.example.com".to_owned(),
+                    summarised: true,
+                    evaluated: true,
+                    token_count_max: 5_000_000,
+                })),
+                ..samples::company("aurora")
+            }),
+            "company cmp_aurora defined, answered within 20 s counts",
+        ),
+        (
             "synthesis",
             DirectoryFact::CompanyDefined(Company {
                 speech: SpeechSettings { values_synthesized: true, ..SpeechSettings::default() },

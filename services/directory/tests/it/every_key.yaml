@@ -135,6 +135,7 @@ companies:
           opt_out_prompt: thanks, keep_free: 2, lines: 30, per_second: 3, caller_id_pool: [{ number: "+13055550100", prefixes: ["+1305", "+1 786"] }] }
       - { id: cpg_due, queue: que_rest, purpose: debt, mode: agentless, flow: flw_survey, caller_id: "+12125550100", waiting_max: 2 }
       - { id: cpg_card, queue: que_mail, purpose: notice, mode: agentless, inbox: inb_mail, subject: Your card, text: "Hello {name}" }
+    drafts: { server: llm.example.com, summaries: true, evaluations: true, monthly_tokens: 5000000000 }
     interpreter_lines:
       - { id: itp_lingua, name: Lingua Phone, number: "+12125550188", trunk: trk_main, digits: ",,{account}#{language}#{code}", passed_on: true,
           languages: [{ language: es, digits: "01" }, { language: pt-BR, digits: "2,4" }] }

@@ -27,6 +27,8 @@ fn a_fault_in_an_integration_is_told_with_its_cause() {
         ("188\", trunk: trk_main", "188\", trunk: trk_gone", "no trunk trk_gone is defined"),
         ("measure: interpreter_time", "measure: contact_time", "only interpreter_time has languages"),
         ("counts: [talk, hold]", "counts: [talk, interpreter]", "only interpreter_time counts interpreter"),
+        ("server: llm.example.com", "server: \"https://llm.example.com\"", "without scheme, port or path"),
+        ("monthly_tokens: 5000000000", "monthly_tokens: 0", "expected 1 to 1000000000000 tokens"),
         ("target: 90 %, threshold: 4h", "target: 90 %", "first_response_in_time needs `threshold`"),
         ("measure: results", "measure: conversations", "leave `wrap_up_codes` and `short` out"),
     ] {

@@ -112,7 +112,10 @@ mod tests {
                 "GetReport ListContacts ListVoicemails GetInvoice GetExportFile ListCompanyNames",
                 [All, No, Own, Own, Own],
             ),
-            ("GetRecording GetVoicemail CreateExport DeleteSchedule", [All, No, Own, No, Own]),
+            (
+                "GetRecording GetSummary RequestSummary GetVoicemail CreateExport DeleteSchedule",
+                [All, No, Own, No, Own],
+            ),
             ("OpenDispute WithdrawDispute", [No, No, Own, No, Own]),
             ("GetOwnCall GetOwnRecording GetOwnTranscript", [No, Itself, No, No, No]),
             ("OpenContact CloseContact ScheduleCallback", [All, No, No, No, Own]),

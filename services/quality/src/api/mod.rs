@@ -1,5 +1,6 @@
 //! The gRPC interface, one file a service.
 
+mod drafts;
 mod exams;
 pub(crate) mod scoring;
 mod trials;
@@ -9,6 +10,7 @@ use std::ops::RangeInclusive;
 use tonic::Status;
 use tonic::service::Routes;
 use trunkline_quality_api::v1::calibration_service_server::CalibrationServiceServer;
+use trunkline_quality_api::v1::draft_service_server::DraftServiceServer;
 use trunkline_quality_api::v1::evaluation_service_server::EvaluationServiceServer;
 use trunkline_quality_api::v1::exam_service_server::ExamServiceServer;
 use trunkline_quality_api::v1::figure_service_server::FigureServiceServer;
@@ -28,6 +30,7 @@ pub(crate) fn routes(cells: &Cells) -> Routes {
     let api = QualityApi(cells.clone());
     Routes::default()
         .add_service(CalibrationServiceServer::new(api.clone()))
+        .add_service(DraftServiceServer::new(api.clone()))
         .add_service(EvaluationServiceServer::new(api.clone()))
         .add_service(OwnContactServiceServer::new(api.clone()))
         .add_service(FigureServiceServer::new(api.clone()))

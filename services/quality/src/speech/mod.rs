@@ -24,7 +24,7 @@ mod worker;
 use std::ops::Range;
 use std::sync::Arc;
 
-use trunkline_media_api::v1::AudioSpan;
+use trunkline_media_api::v1::{AudioSpan, RecordingFileKind};
 use trunkline_model::vocabulary::{CompanyId, Timestamp};
 use trunkline_quality_api::v1::Transcript;
 use trunkline_quality_rules::speech::{RecordingKey, SpeechStage};
@@ -52,6 +52,11 @@ impl Speech {
         let index = SearchIndex::new(platform.data_dir.join("quality").join("transcripts"));
         Self { files: RecordingFiles::new(platform), index: Arc::new(index) }
     }
+
+    /// `None` when no media node that answers has it.
+    pub async fn transcript(&self, key: &RecordingKey) -> Result<Option<Transcript>, tonic::Status> {
+        self.files.get(key, RecordingFileKind::Transcript).await
+    }
 }
 
 /// Runs a cell's workers. Each has its own loop, so that a slow server delays nothing but transcripts. Never returns.
@@ -76,7 +81,7 @@ fn id_ranges(period: Range<i64>) -> impl Iterator<Item = (String, String)> {
 }
 
 /// Whether erasure or retention has taken a recording.
-fn is_deleted(context: &Context, key: &RecordingKey) -> bool {
+pub(crate) fn is_deleted(context: &Context, key: &RecordingKey) -> bool {
     kept_from(context, &key.company_id).is_some_and(|first| arrived_at(key) < first)
         || context.platform.keys.is_erased(key.company_id.as_str(), key.contact_id.as_str(), arrived_at(key))
 }

@@ -3,8 +3,8 @@
 use std::time::Duration;
 
 use bytes::Bytes;
-use http::header::{AUTHORIZATION, CONTENT_TYPE, SERVER};
-use http::{HeaderValue, Request, Uri};
+use http::Request;
+use http::header::{CONTENT_TYPE, SERVER};
 use parking_lot::Mutex;
 use serde::Deserialize;
 use serde_json::Value;
@@ -14,6 +14,8 @@ use trunkline_runtime::config::{Secret, within};
 use trunkline_runtime::error_chain;
 use trunkline_runtime::retry::Backoff;
 use trunkline_speech::{Segment, Span};
+
+use crate::outside_server;
 
 const BOUNDARY: &str = "trunkline-7f3a9c51e8d24b60a1c4f09e5d27b836";
 const ANSWER_LEN_MAX: usize = 1 << 20;
@@ -60,18 +62,7 @@ impl SpeechConfig {
     /// # Errors
     /// One sentence that begins with the wrong setting.
     pub fn check(&self) -> Result<(), String> {
-        let whole = |it: Uri| matches!(it.scheme_str(), Some("http" | "https")) && it.path() != "/";
-        if !self.url.is_empty() && !self.url.parse().is_ok_and(whole) {
-            return Err(
-                "url: expected a whole address, as http://HOST:PORT/v1/audio/transcriptions".to_owned()
-            );
-        }
-        if self.model.is_empty() || self.model.contains(char::is_control) {
-            return Err("model: expected the name of a model".to_owned());
-        }
-        if HeaderValue::from_str(self.api_key.reveal().trim()).is_err() {
-            return Err("api_key: expected one line".to_owned());
-        }
+        outside_server::check(&self.url, "/v1/audio/transcriptions", &self.model, &self.api_key)?;
         within("timeout_ms", self.timeout_ms, 100..=3_600_000)?;
         within("request_count_max", self.request_count_max, 1..=64)
     }
@@ -202,11 +193,8 @@ fn request(
     );
     head += "Content-Type: audio/wav\r\n\r\n";
     let body = [head.as_bytes(), wav, format!("\r\n--{BOUNDARY}--\r\n").as_bytes()].concat();
-    let mut request =
-        Request::post(&config.url).header(CONTENT_TYPE, format!("multipart/form-data; boundary={BOUNDARY}"));
-    if let Some(key) = Some(config.api_key.reveal().trim()).filter(|it| !it.is_empty()) {
-        request = request.header(AUTHORIZATION, format!("Bearer {key}"));
-    }
+    let request = outside_server::post(&config.url, &config.api_key)
+        .header(CONTENT_TYPE, format!("multipart/form-data; boundary={BOUNDARY}"));
     request.body(Bytes::from(body)).map_err(|error| error.to_string())
 }
 

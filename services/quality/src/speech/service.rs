@@ -12,14 +12,15 @@ use trunkline_model::vocabulary::CompanyId;
 use trunkline_proto::convert::quality::speech_parts;
 use trunkline_quality_api::v1 as api;
 use trunkline_quality_api::v1::speech_service_server::SpeechService;
-use trunkline_quality_rules::speech::{RecordingKey, SpeechResult, SpeechStage, each_result, waiting};
+use trunkline_quality_rules::speech::{
+    ANALYSIS_AGE_MAX, RecordingKey, SpeechResult, SpeechStage, each_result, waiting,
+};
 use trunkline_runtime::grpc::{RejectionKind, status_of};
 use trunkline_runtime::paging::{Cursor, PageSizes, Pager};
 use trunkline_runtime_host::cell_host::request::{id, invalid};
 use trunkline_runtime_host::search_index::{Candidate, malformed_query};
 use trunkline_search::{Codes, Query};
 
-use super::worker::ANALYSIS_AGE_MAX;
 use super::{arrived_at, blocking, id_ranges, indexer, is_deleted, speakers, transcription};
 use crate::port::Port;
 use crate::service::Cells;

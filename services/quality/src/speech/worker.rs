@@ -7,11 +7,10 @@ use std::time::Duration;
 use tokio::task::JoinSet;
 use tokio::time::Instant;
 use tonic::{Code, Status};
-use trunkline_https::HttpClient;
 use trunkline_model::facts::quality::QualityFact;
 use trunkline_model::vocabulary::{Millis, Timestamp};
 use trunkline_quality_rules::evaluations::is_evaluated;
-use trunkline_quality_rules::speech::{RecordingKey, SpeechStage, waiting};
+use trunkline_quality_rules::speech::{ANALYSIS_AGE_MAX, RecordingKey, SpeechStage, waiting};
 use trunkline_runtime::id_generator::time_prefix;
 use trunkline_runtime::retry::Backoff;
 use trunkline_runtime::telemetry::names;
@@ -33,8 +32,6 @@ const CHOICE_COUNT_MAX: usize = 5_000;
 const BATCH_LEN: usize = 64;
 /// Media writes the end of a file after its fact.
 const SETTLE: Millis = Millis(2_000);
-/// Older contacts are not analysed, so that a cluster's history is left alone when quality is first started.
-pub(super) const ANALYSIS_AGE_MAX: Millis = Millis(7 * DAY_MS);
 const TRANSCRIPTION_WAIT_MAX: Millis = Millis(30 * DAY_MS);
 
 type Outcome = (RecordingKey, Result<(), Status>);
@@ -46,10 +43,8 @@ pub(super) async fn work(port: Port, stage: SpeechStage) {
     let mut retries = Retries::default();
     loop {
         if stage == SpeechStage::Transcription && recogniser.is_none() && !config.url.is_empty() {
-            let client = HttpClient::restricted(|_| trunkline_runtime::rehearsal::check())
-                .inspect_err(|error| tracing::error!(%error, "could not set up TLS"));
-            recogniser =
-                client.ok().map(|it| Arc::new(Recogniser::new(SpeechServer::new(it, config.clone()))));
+            recogniser = crate::outside_server::client()
+                .map(|it| Arc::new(Recogniser::new(SpeechServer::new(it, config.clone()))));
         }
         let batch = next_batch(&port, stage, &mut retries).await;
         let (idle, mut running) = (batch.is_empty(), JoinSet::<Outcome>::new());

@@ -1,12 +1,14 @@
 //! The facts of the quality log, which quality writes. Comments are sealed with the key of their contact.
 
 mod assessment;
+mod drafts;
 mod form;
 mod scorecard;
 mod speech;
 mod trials;
 
 pub use assessment::*;
+pub use drafts::*;
 pub use form::*;
 pub use scorecard::*;
 pub use speech::*;
@@ -100,6 +102,7 @@ facts! {
             form_version: u32,
             /// Empty for a random sample.
             target: String,
+            draft_requested: bool,
         },
         EvaluationSubmitted {
             company_id: CompanyId,
@@ -191,6 +194,33 @@ facts! {
         },
         /// A recording gets no transcript.
         TranscriptionFailed { company_id: CompanyId, contact_id: ContactId, recording: u32, reason: String },
+
+        // Drafts by a language model.
+        SummaryRequested { company_id: CompanyId, contact_id: ContactId },
+        SummaryDrafted {
+            company_id: CompanyId,
+            contact_id: ContactId,
+            usage: ModelUsage,
+            /// The last message that it covers; zero for a call.
+            message_number: u64,
+            summary: String,
+            wrap_up_code: String,
+        },
+        EvaluationDrafted {
+            company_id: CompanyId,
+            contact_id: ContactId,
+            evaluation_id: EvaluationId,
+            usage: ModelUsage,
+            answers: Vec<DraftAnswer>,
+        },
+        /// An evaluation gets no draft, or without one a contact gets no summary.
+        DraftFailed {
+            company_id: CompanyId,
+            contact_id: ContactId,
+            evaluation_id: Option<EvaluationId>,
+            usage: ModelUsage,
+            failure: DraftFailure,
+        },
     }
 
     some company_id: CompanyId;

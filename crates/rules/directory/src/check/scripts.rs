@@ -1,4 +1,4 @@
-//! Rules for what agents see and say at their desks: scripts, wrap-up codes and phrases.
+//! Rules for what agents see and say at their desks: scripts, wrap-up codes, phrases and drafts.
 
 use std::collections::BTreeSet;
 
@@ -14,11 +14,13 @@ const TEXT_LEN_MAX: usize = 20_000;
 const PHRASE_COUNT_MAX: usize = 100;
 const WORDING_COUNT_MAX: usize = 20;
 const WORDING_LEN_MAX: usize = 500;
+const TOKEN_COUNT_MAX: u64 = 1_000_000_000_000;
 
 impl Check<'_> {
     pub(super) fn scripts(&mut self) {
         self.wrap_up_codes();
         self.phrases();
+        self.drafts();
         let scripts = &self.wanted.scripts;
         self.unique(scripts, "id", "script", |it| it.script_id.to_string());
         for placed in scripts {
@@ -46,6 +48,27 @@ impl Check<'_> {
                 self.problem(
                     format!("{path}.queues[{index}]"),
                     format!("{company_id} has no queue {queue_id}"),
+                );
+            }
+        }
+    }
+
+    fn drafts(&mut self) {
+        for placed in &self.wanted.companies {
+            let Some(drafts) = &placed.wanted.drafts else { continue };
+            let (at, server) = (format!("{}.drafts", placed.path), &drafts.server);
+            let of_name = |it: u8| it.is_ascii_alphanumeric() || b".-_".contains(&it);
+            let ipv6 = server.matches(':').count() > 1
+                && server.len() < 40
+                && server.bytes().all(|it| it.is_ascii_hexdigit() || it == b':');
+            if !ipv6 && (!(1..=253).contains(&server.len()) || !server.bytes().all(of_name)) {
+                let reason = "expected the server's host without scheme, port or path, as llm.example.com";
+                self.problem(format!("{at}.server"), reason.to_owned());
+            }
+            if !(1..=TOKEN_COUNT_MAX).contains(&drafts.token_count_max) {
+                self.problem(
+                    format!("{at}.monthly_tokens"),
+                    format!("expected 1 to {TOKEN_COUNT_MAX} tokens"),
                 );
             }
         }

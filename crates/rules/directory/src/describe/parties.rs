@@ -110,6 +110,16 @@ pub(super) fn webhook_text(it: &trunkline_model::facts::Webhook) -> String {
     format!("{}{name}: {what}{personal} to {}", it.webhook_id, it.url)
 }
 
+pub(super) fn drafts_text(it: &trunkline_model::facts::quality::DraftSettings) -> String {
+    let what = match (it.summarised, it.evaluated) {
+        (true, true) => "summaries and evaluations",
+        (true, false) => "summaries",
+        (false, true) => "evaluations",
+        (false, false) => "no drafts",
+    };
+    format!("{what} by the model at {}, {} tokens a month", it.server, it.token_count_max)
+}
+
 pub(super) fn speech_text(it: &trunkline_model::facts::SpeechSettings) -> String {
     let mut parts = vec![if it.transcribed { "transcribed" } else { "not transcribed" }.to_owned()];
     parts.extend((!it.language.is_empty()).then(|| format!("language {}", it.language)));

@@ -155,6 +155,8 @@ pub fn assign(
         None => part.form_version(decision)?,
     };
     let ContactPart { company_id, contact_id, agent_id, queue_id, ended_at } = part;
+    let drafts = decision.directory.company(&company_id, decision.now).and_then(|it| it.drafts.as_deref());
+    let draft_requested = before.is_none() && drafts.is_some_and(|it| it.evaluated);
     decision.record(QualityFact::EvaluationAssigned {
         company_id,
         evaluation_id: evaluation_id.clone(),
@@ -165,6 +167,7 @@ pub fn assign(
         form_id,
         form_version,
         target: target.to_owned(),
+        draft_requested,
     });
     before.iter().filter(|it| it.released()).for_each(|it| restate(decision, it));
     Ok(evaluation_id)

@@ -211,6 +211,7 @@ fn assigned(fact: &QualityFact) -> Option<Evaluation> {
         form_id,
         form_version,
         target,
+        draft_requested: _,
     } = fact.clone()
     else {
         return None;

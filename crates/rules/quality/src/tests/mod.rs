@@ -1,6 +1,7 @@
 //! Tests of evaluations and figures, on a cell whose rows are in memory.
 
 mod bots;
+mod drafts;
 mod evaluations;
 mod figures;
 mod reviews;

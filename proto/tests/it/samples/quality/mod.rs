@@ -1,3 +1,4 @@
+mod drafts;
 pub(super) mod oversight;
 
 use trunkline_model::facts::quality::*;
@@ -12,6 +13,7 @@ pub fn quality() -> Vec<Sample<QualityFact>> {
     samples.extend(figures());
     samples.extend(oversight::exams_and_trials());
     samples.extend(speech());
+    samples.extend(drafts::facts());
     samples
 }
 
@@ -160,6 +162,7 @@ fn evaluations() -> Vec<Sample<QualityFact>> {
                 form_id: id("frm_voice"),
                 form_version: 4,
                 target: "low_rating".to_owned(),
+                draft_requested: false,
             },
             "evl_one of agt_anna assigned: low_rating",
         ),

@@ -6,7 +6,7 @@ use trunkline_model::vocabulary::{AgentId, CompanyId, ContactId, EvaluationId, F
 use trunkline_quality_api::v1::evaluation_service_server::EvaluationService;
 use trunkline_quality_api::v1::{self as api, *};
 use trunkline_quality_rules::evaluations::{self as rules, ContactPart, Evaluation, Score, Verdict};
-use trunkline_quality_rules::{Decision, Rejection};
+use trunkline_quality_rules::{Decision, Rejection, drafts};
 use trunkline_runtime::paging::{PageSizes, Pager, malformed_token};
 use trunkline_runtime_host::guard::may_ask_about;
 use trunkline_runtime_host::owner_client::with_cell_count;
@@ -22,7 +22,7 @@ pub(super) const UNKNOWN: Rejection = Rejection::Unknown("evaluation");
 
 impl QualityApi {
     /// The evaluation that a path names. One of another company or contact does not exist.
-    pub(super) async fn named_evaluation(
+    pub(in crate::api) async fn named_evaluation(
         &self,
         company_id: &str,
         contact_id: &str,
@@ -303,7 +303,10 @@ impl EvaluationService for QualityApi {
             self.company_port(&request.get_ref().company_id)?,
             id::<ContactId>(&request.get_ref().contact_id)?,
         );
-        let mut comments = port.read(move |rows| rules::comments(rows, &company_id, &contact_id)).await?;
+        let texts = port.read(move |rows| {
+            [rules::comments, drafts::texts].map(|of| of(rows, &company_id, &contact_id)).concat()
+        });
+        let mut comments = texts.await?;
         open_texts(&port, comments.iter_mut().collect()).await?;
         comments.retain(|it| !it.is_empty());
         Ok(Response::new(ExportCommentsResponse { comments }))

@@ -47,7 +47,7 @@ pub(crate) fn refused(rejection: Rejection) -> Status {
 }
 
 impl QualityApi {
-    fn company_port(&self, company_id: &str) -> Result<(CompanyId, Port), Status> {
+    pub(super) fn company_port(&self, company_id: &str) -> Result<(CompanyId, Port), Status> {
         let company_id = id(company_id)?;
         let port = self.0.of_company(&company_id)?;
         Ok((company_id, port))
@@ -64,7 +64,7 @@ impl QualityApi {
         }
     }
 
-    fn local_month(&self, month: &str) -> Result<LocalMonth, Status> {
+    pub(super) fn local_month(&self, month: &str) -> Result<LocalMonth, Status> {
         let parsed =
             self.0.context().with_directory(|directory, now| LocalMonth::parse(directory, now, month));
         parsed.ok_or_else(|| invalid("BAD_MONTH", "month is no month: expected as 2026-12"))
@@ -95,7 +95,7 @@ fn assessment(given: Option<api::Assessment>) -> Result<Assessment, Status> {
 }
 
 /// Opens sealed texts. An erased one becomes empty.
-async fn open_texts(port: &Port, texts: Vec<&mut String>) -> Result<(), Status> {
+pub(super) async fn open_texts(port: &Port, texts: Vec<&mut String>) -> Result<(), Status> {
     for text in texts {
         *text = port.context().platform.keys.open(text).await?;
     }

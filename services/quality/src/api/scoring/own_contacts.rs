@@ -2,14 +2,12 @@
 
 use futures::stream::BoxStream;
 use tonic::{Code, Request, Response, Status};
-use trunkline_channels_api::v1::thread_service_client::ThreadServiceClient;
 use trunkline_channels_api::v1::{Customer, GetTranscriptRequest, Thread, ThreadState};
 use trunkline_model::vocabulary::Timestamp;
 use trunkline_quality_api::v1::own_contact_service_server::OwnContactService;
 use trunkline_quality_api::v1::*;
 use trunkline_quality_rules::evaluations::Evaluation;
 use trunkline_quality_rules::{Rejection, contact};
-use trunkline_runtime::grpc::{MESSAGE_BYTES_MAX, REQUEST_TIME_MAX};
 
 use super::evaluations::UNKNOWN;
 use super::{refused, views};
@@ -77,12 +75,7 @@ impl OwnContactService for QualityApi {
         let (first_number, summary) = found.ok_or_else(|| refused(Rejection::Unknown("thread")))?;
         let after_number = after_number.max(first_number.saturating_sub(1));
         let request = GetTranscriptRequest { company_id, contact_id, after_number };
-        let page = port.context().channels.ask(Some(port.cell()), REQUEST_TIME_MAX, |channel, _| async {
-            let mut client =
-                ThreadServiceClient::new(channel).max_decoding_message_size(4 * MESSAGE_BYTES_MAX);
-            client.get_transcript(request.clone()).await
-        });
-        let page = Box::pin(page).await?;
+        let page = port.transcript_page(&request).await?;
         let (message_count, mut messages) = (page.messages.len(), page.messages);
         messages.retain(|it| summary.message_seen_by(&agent_id, it.number, Timestamp(it.added_at_ms)));
         let truncated = page.truncated && messages.len() == message_count;
