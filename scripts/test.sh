@@ -123,7 +123,7 @@ can_mount() { unshare "$@" mount -t tmpfs tmpfs "$results" 2>/dev/null; }
 # Debian has no package of Mailpit, so it comes from the PATH or from conda-forge. The continuous build never skips its tests.
 has_mailpit() { [[ -n ${CI:-} ]] || command -v mailpit >/dev/null || command -v micromamba >/dev/null; }
 
-# Debian 12 has no package of whisper.cpp, Vault or MinIO either.
+# Debian 12 has no package of whisper.cpp, llama.cpp, Vault or MinIO either.
 has_micromamba() { command -v micromamba >/dev/null; }
 
 # Asterisk comes from Debian, and its tests make a network namespace for it.
@@ -135,7 +135,7 @@ met() {
     'needs the outside data'*) [[ -d $TRUNKLINE_DATA ]] ;;
     'needs --long'*) runs long ;;
     'needs TRUNKLINE_INBOX_PEERS') has_mailpit ;;
-    'needs TRUNKLINE_WHISPER' | 'needs TRUNKLINE_VAULT' | 'needs TRUNKLINE_MINIO') has_micromamba ;;
+    'needs TRUNKLINE_WHISPER' | 'needs TRUNKLINE_LLAMA' | 'needs TRUNKLINE_VAULT' | 'needs TRUNKLINE_MINIO') has_micromamba ;;
     'needs TRUNKLINE_ASTERISK'*) has_asterisk ;;
     'needs root') [[ $(id -u) == 0 ]] ;;
     'needs a mount namespace') can_mount -m || can_mount -r -m ;;
@@ -164,11 +164,11 @@ lint_scripts() {
     linters=$(target)/python-linters
     shellcheck --external-sources dev .ci/run scripts/*.sh crates/invoices/tests/validators/ready chaos/rounds/peers/{ready,release} \
         crates/connectors/tests/peers/ready crates/keys/tests/peers/ready crates/places/tests/peers/ready \
-        services/media/tests/peers/ready services/quality/tests/peers/ready examples/voice-bot/tests/ready helm/trunkline/files/*.sh || return
+        services/media/tests/peers/ready services/quality/tests/peers/{,llama/}ready examples/voice-bot/tests/ready helm/trunkline/files/*.sh || return
     [[ -d $linters ]] || python3 -m venv "$linters" || return
     "$linters/bin/pip" install --quiet --disable-pip-version-check --only-binary :all: ruff==0.17.8 mypy==2.5.0 || return
     "$linters/bin/ruff" check --no-cache "${python[@]}" || return
-    # pjsua2 has no type annotations, and the libraries of the model converter and of the example bot are not installed here.
+    # pjsua2 has no type annotations, and the libraries of the model converters and of the example bot are not installed here.
     "$linters/bin/mypy" --cache-dir /dev/null --strict --ignore-missing-imports --allow-subclassing-any "${python[@]}"
 }
 lint_schemas() { (cd proto && npm run --silent lint && npm run --silent breaking); }
@@ -218,9 +218,10 @@ start_peers() {
     need_inbox_peers
     if has_micromamba; then
         TRUNKLINE_WHISPER=$(services/quality/tests/peers/ready) || stop "no speech-to-text server for the test of transcripts"
+        TRUNKLINE_LLAMA=$(services/quality/tests/peers/llama/ready) || stop "no language model for the test of drafts"
         TRUNKLINE_VAULT=$(crates/keys/tests/peers/ready) || stop "no Vault for the test of the transit engine"
         TRUNKLINE_MINIO=$(crates/places/tests/peers/ready) || stop "no MinIO for the tests of buckets"
-        export TRUNKLINE_WHISPER TRUNKLINE_VAULT TRUNKLINE_MINIO
+        export TRUNKLINE_WHISPER TRUNKLINE_LLAMA TRUNKLINE_VAULT TRUNKLINE_MINIO
     fi
     if has_asterisk; then need_asterisk; fi
     TRUNKLINE_KAFKA=$(test_broker up | tail -n 1) || stop "no broker for the tests"

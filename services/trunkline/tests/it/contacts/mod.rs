@@ -5,6 +5,7 @@ mod callback;
 mod campaigns;
 mod digital;
 mod do_not_call;
+mod drafts;
 mod inbound;
 mod interpreters;
 mod lists;

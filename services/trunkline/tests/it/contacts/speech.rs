@@ -1,19 +1,23 @@
 //! A recorded call with an order form: its answers and its transcript, from the call to the erasure.
 
-use std::io::{BufRead as _, BufReader, Read as _, Write as _};
-use std::net::{TcpListener, TcpStream};
+use std::io::{BufRead as _, BufReader, Write as _};
+use std::net::TcpStream;
 use std::path::Path;
+use std::sync::Arc;
 
+use parking_lot::Mutex;
 use serde_json::{Value, json};
 use tempfile::TempDir;
 use trunkline_rig::http::Rest;
 
+use crate::inboxes::provider::Provider;
 use crate::rtp::Rtp;
 use crate::support::cluster::{Cluster, ask, facts, int, list, text, verify};
 use crate::support::operator::{ALPHA_KEY, ALPHA_LONG, Answer, BETA_KEY, DOCUMENT, OPERATOR_KEY, at_work};
 use crate::support::{hold, now, until};
 use crate::ua::Ua;
 
+pub(super) const TRANSCRIPTIONS: &str = "/v1/audio/transcriptions";
 const CALLER: &str = "+4917177700123";
 const CARD: &str = "4111 1111 1111 1111";
 const MASKED_CARD: &str = "**** **** **** 1111";
@@ -30,27 +34,12 @@ const COMPANY: &str = "    name: Alpha GmbH
           - { name: address, fields: [{ name: city, required: true }, { name: remark }] }
 ";
 
-/// A speech-to-text server that hears a card number in everything. Returns its address.
-fn speech_server() -> String {
-    let listener = TcpListener::bind("127.0.0.1:0").unwrap();
-    let url = format!("http://{}/v1/audio/transcriptions", listener.local_addr().unwrap());
-    std::thread::spawn(move || {
-        for stream in listener.incoming() {
-            let mut request = BufReader::new(stream.unwrap());
-            let head: Vec<String> =
-                request.by_ref().lines().map(Result::unwrap).take_while(|it| !it.is_empty()).collect();
-            let len = head.iter().find_map(|it| it.strip_prefix("content-length: ")?.parse().ok()).unwrap();
-            request.read_exact(&mut vec![0; len]).unwrap();
-            let body = r#"{"text": "Marzipan please, on card 4111 1111 1111 1111"}"#;
-            write!(
-                request.get_mut(),
-                "HTTP/1.1 200 OK\r\nconnection: close\r\ncontent-length: {}\r\n\r\n{body}",
-                body.len()
-            )
-            .unwrap();
-        }
-    });
-    url
+/// A speech-to-text server that hears a card number in everything. It answers nothing while `gate` is locked.
+pub(super) fn speech_server(gate: Arc<Mutex<()>>) -> Provider {
+    Provider::start(move |_, _| {
+        let _open = gate.lock();
+        (200, json!({"text": format!("Marzipan please, on card {CARD}")}).to_string())
+    })
 }
 
 /// The status line and the headers of the gateway's answer to a GET.
@@ -63,7 +52,7 @@ fn head_of(cluster: &Cluster, path: &str) -> Vec<String> {
 }
 
 /// The names of the files below a folder whose name or content has a text.
-fn files_with(dir: &Path, wanted: &str) -> Vec<String> {
+pub(super) fn files_with(dir: &Path, wanted: &str) -> Vec<String> {
     let paths = std::fs::read_dir(dir).into_iter().flatten().flatten().map(|it| it.path());
     let found = paths.flat_map(|path| {
         let (name, content) = (path.display().to_string(), std::fs::read(&path).unwrap_or_default());
@@ -77,8 +66,8 @@ fn files_with(dir: &Path, wanted: &str) -> Vec<String> {
 fn answers_to_a_script_and_a_masked_transcript_outlast_a_transfer_and_go_with_an_erasure() {
     let (dir, runtime) = (TempDir::new().unwrap(), tokio::runtime::Runtime::new().unwrap());
     let (data, document) = (dir.path().join("data"), dir.path().join("operator.yaml"));
-    let cluster =
-        Cluster::with_operator(&data, &["--set", &format!("quality.speech.url={}", speech_server())]);
+    let speech_url = format!("quality.speech.url={}{TRANSCRIPTIONS}", speech_server(Arc::default()).url);
+    let cluster = Cluster::with_operator(&data, &["--set", &speech_url]);
     let changed = std::fs::read_to_string(DOCUMENT).unwrap().replace("    name: Alpha GmbH\n", COMPANY);
     std::fs::write(
         &document,
