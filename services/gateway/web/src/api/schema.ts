@@ -1005,6 +1005,30 @@ export interface paths {
         patch?: never;
         trace?: never;
     };
+    "/v1/agents/{agent_id}/contacts/{contact_id}/summary": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        /**
+         * Returns that summary.
+         * @description Returns that summary.
+         */
+        get: operations["GetOwnSummary"];
+        put?: never;
+        /**
+         * Asks for the summary of a contact of which the agent is the last in charge. Does nothing while one waits or is current.
+         * @description Asks for the summary of a contact of which the agent is the last in charge. Does nothing while one waits or is current.
+         */
+        post: operations["RequestOwnSummary"];
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
     "/v1/agents/{agent_id}/contacts/{contact_id}/thread": {
         parameters: {
             query?: never;
@@ -3282,6 +3306,26 @@ export interface paths {
         patch?: never;
         trace?: never;
     };
+    "/v1/companies/{company_id}/contacts/{contact_id}/assignments/{evaluation_id}/draft": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        /**
+         * Returns the drafted answers that an evaluator may see.
+         * @description Returns the drafted answers that an evaluator may see.
+         */
+        get: operations["GetEvaluationDraft"];
+        put?: never;
+        post?: never;
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
     "/v1/companies/{company_id}/contacts/{contact_id}/calibrations": {
         parameters: {
             query?: never;
@@ -3438,6 +3482,30 @@ export interface paths {
         get: operations["GetCallTranscript"];
         put?: never;
         post?: never;
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/v1/companies/{company_id}/contacts/{contact_id}/summary": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        /**
+         * Returns that summary.
+         * @description Returns that summary.
+         */
+        get: operations["GetSummary"];
+        put?: never;
+        /**
+         * Asks for the summary of a contact that an agent served. Does nothing while one waits or is current.
+         * @description Asks for the summary of a contact that an agent served. Does nothing while one waits or is current.
+         */
+        post: operations["RequestSummary"];
         delete?: never;
         options?: never;
         head?: never;
@@ -3757,6 +3825,26 @@ export interface paths {
         patch?: never;
         trace?: never;
     };
+    "/v1/companies/{company_id}/drafts": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        /**
+         * Returns a company's use of the model in a month.
+         * @description Returns a company's use of the model in a month.
+         */
+        get: operations["GetDraftUsage"];
+        put?: never;
+        post?: never;
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
     "/v1/companies/{company_id}/erasures": {
         parameters: {
             query?: never;
@@ -4065,6 +4153,26 @@ export interface paths {
          * @description Computes the score of some answers. Stores nothing.
          */
         post: operations["PreviewScore"];
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/v1/companies/{company_id}/forms/{form_id}/agreement": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        /**
+         * Returns how well the model agrees with blind evaluations, for each question of the form in force.
+         * @description Returns how well the model agrees with blind evaluations, for each question of the form in force.
+         */
+        get: operations["GetDraftAgreement"];
+        put?: never;
+        post?: never;
         delete?: never;
         options?: never;
         head?: never;
@@ -14638,6 +14746,15 @@ export interface components {
              */
             surveyedCount: string;
         };
+        /** @description Two answers that the model and evaluators gave in the same evaluations. */
+        "trunkline.quality.v1.AnswerDifference": {
+            /** @description In how many evaluations. */
+            evaluationCount: number;
+            /** @description The evaluators' points; absent for N/A. */
+            evaluatorPointCount: number;
+            /** @description The model's points; absent for N/A. */
+            modelPointCount: number;
+        };
         /** @description An objection to answers, and its decision. */
         "trunkline.quality.v1.Appeal": {
             /** @description The answers that count, with later corrections; empty before the decision. */
@@ -15006,6 +15123,18 @@ export interface components {
             /** @description What is wrong, without customers' data; at most 200 bytes. */
             title: string;
         };
+        "trunkline.quality.v1.DraftAnswer": {
+            key: string;
+            /** Format: uint64 */
+            messageNumber: string;
+            /** Format: int64 */
+            offsetMs: string;
+            pointCount: number;
+            quotation: string;
+            recording: number;
+            setup: string;
+            shown: boolean;
+        };
         /** @description Names a company. */
         "trunkline.quality.v1.DrawSampleRequest": {
             /** @description The company, `cmp_…`. */
@@ -15143,6 +15272,16 @@ export interface components {
             /** @description Its title. */
             title: string;
         };
+        /** @description The drafts that failed for one cause. */
+        "trunkline.quality.v1.FailureCount": {
+            /** @description How many. */
+            draftCount: number;
+            /**
+             * @description The cause.
+             * @enum {string}
+             */
+            failure: "DRAFT_FAILURE_UNSPECIFIED" | "DRAFT_FAILURE_NOT_ALLOWED" | "DRAFT_FAILURE_NO_TEXT" | "DRAFT_FAILURE_TOO_LONG" | "DRAFT_FAILURE_LIMIT_REACHED" | "DRAFT_FAILURE_REFUSED" | "DRAFT_FAILURE_NO_ANSWER" | "DRAFT_FAILURE_BAD_ANSWER" | "DRAFT_FAILURE_EXPIRED";
+        };
         /** @description A contact behind a figure. */
         "trunkline.quality.v1.FigureContact": {
             /** @description The agent, `agt_…`. */
@@ -15197,6 +15336,60 @@ export interface components {
             transcript?: components["schemas"]["trunkline.quality.v1.Transcript"];
         };
         /** @description The result. */
+        "trunkline.quality.v1.GetDraftAgreementResponse": {
+            /** @description The comparisons that a question needs before its drafts are shown. */
+            comparedCountMin: number;
+            /** @description Whether the company's evaluations are drafted now. */
+            drafting: boolean;
+            /** @description The model of the company's latest drafted evaluation, which the figures are about; empty before the first. */
+            model: string;
+            /** @description Each question, in the form's order. */
+            questions: components["schemas"]["trunkline.quality.v1.ModelAgreement"][];
+            /**
+             * Format: int32
+             * @description The kappa that it needs.
+             */
+            requiredKappaBasisPoints: number;
+        };
+        /** @description The result. */
+        "trunkline.quality.v1.GetDraftUsageResponse": {
+            /** @description The evaluations drafted. */
+            evaluationCount: number;
+            /** @description The drafts that failed, by cause. */
+            failures: components["schemas"]["trunkline.quality.v1.FailureCount"][];
+            /** @description The host of the operator's server; empty when there is none. The company's consent has to name it. */
+            server: string;
+            /** @description The summaries drafted. */
+            summaryCount: number;
+            /**
+             * Format: uint64
+             * @description The tokens used.
+             */
+            tokenCount: string;
+            /**
+             * Format: uint64
+             * @description The company's limit now; zero without its consent.
+             */
+            tokenCountMax: string;
+        };
+        /** @description The result. */
+        "trunkline.quality.v1.GetEvaluationDraftResponse": {
+            /** @description The answers that may be shown, each with its quotation. There are none when the evaluation is blind. */
+            answers: components["schemas"]["trunkline.quality.v1.DraftAnswer"][];
+            /**
+             * @description Why there is none.
+             * @enum {string}
+             */
+            failure: "DRAFT_FAILURE_UNSPECIFIED" | "DRAFT_FAILURE_NOT_ALLOWED" | "DRAFT_FAILURE_NO_TEXT" | "DRAFT_FAILURE_TOO_LONG" | "DRAFT_FAILURE_LIMIT_REACHED" | "DRAFT_FAILURE_REFUSED" | "DRAFT_FAILURE_NO_ANSWER" | "DRAFT_FAILURE_BAD_ANSWER" | "DRAFT_FAILURE_EXPIRED";
+            /** @description The model that gave them. */
+            model: string;
+            /**
+             * @description The draft's state; never AVAILABLE.
+             * @enum {string}
+             */
+            state: "DRAFT_STATE_UNSPECIFIED" | "DRAFT_STATE_UNAVAILABLE" | "DRAFT_STATE_AVAILABLE" | "DRAFT_STATE_WAITING" | "DRAFT_STATE_READY" | "DRAFT_STATE_FAILED";
+        };
+        /** @description The result. */
         "trunkline.quality.v1.GetEvaluationResponse": {
             /** @description The evaluation. */
             evaluation?: components["schemas"]["trunkline.quality.v1.Evaluation"];
@@ -15218,6 +15411,11 @@ export interface components {
             kpi?: components["schemas"]["trunkline.quality.v1.Kpi"];
             /** @description The month. */
             month: string;
+        };
+        /** @description The result. */
+        "trunkline.quality.v1.GetOwnSummaryResponse": {
+            /** @description The summary, or why there is none. */
+            summary?: components["schemas"]["trunkline.quality.v1.SummaryDraft"];
         };
         /** @description The result. */
         "trunkline.quality.v1.GetOwnTranscriptResponse": {
@@ -15303,6 +15501,11 @@ export interface components {
              * @description Unix time since which the oldest of them waits; zero when none waits.
              */
             waitingSinceMs: string;
+        };
+        /** @description The result. */
+        "trunkline.quality.v1.GetSummaryResponse": {
+            /** @description The summary, or why there is none. */
+            summary?: components["schemas"]["trunkline.quality.v1.SummaryDraft"];
         };
         /** @description A trial. All fields are empty when the company has had none. */
         "trunkline.quality.v1.GetTrialResponse": {
@@ -15438,6 +15641,24 @@ export interface components {
             kpis: components["schemas"]["trunkline.quality.v1.Kpi"][];
             /** @description The token for the next page; empty at the end. */
             nextPageToken: string;
+        };
+        /** @description The model's answers to a question, against those of the latest 200 blind evaluations. */
+        "trunkline.quality.v1.ModelAgreement": {
+            /** @description Those in which they gave the same answer. */
+            agreedCount: number;
+            /** @description The evaluations in which both answered it. */
+            comparedCount: number;
+            /** @description The most frequent difference; absent when there is none. */
+            difference?: components["schemas"]["trunkline.quality.v1.AnswerDifference"];
+            /**
+             * Format: int32
+             * @description Cohen's kappa, rounded down; absent when both always gave one and the same answer.
+             */
+            kappaBasisPoints: number;
+            /** @description The question. */
+            key: string;
+            /** @description Whether its drafts are shown. */
+            shown: boolean;
         };
         /** @description Names a contact that has ended. */
         "trunkline.quality.v1.OpenCalibrationRequest": {
@@ -15664,6 +15885,30 @@ export interface components {
             /** @description The reason; `other`; or empty where the agent chose none. */
             reason: string;
         };
+        /** @description Names a contact. */
+        "trunkline.quality.v1.RequestOwnSummaryRequest": {
+            /** @description The agent, `agt_…`. */
+            agentId?: string;
+            /** @description The contact, `ctc_…`. */
+            contactId?: string;
+        };
+        /** @description The result. */
+        "trunkline.quality.v1.RequestOwnSummaryResponse": {
+            /** @description The summary, or why there is none. */
+            summary?: components["schemas"]["trunkline.quality.v1.SummaryDraft"];
+        };
+        /** @description Names a contact. */
+        "trunkline.quality.v1.RequestSummaryRequest": {
+            /** @description The company, `cmp_…`. */
+            companyId?: string;
+            /** @description The contact, `ctc_…`. */
+            contactId?: string;
+        };
+        /** @description The result. */
+        "trunkline.quality.v1.RequestSummaryResponse": {
+            /** @description The summary, or why there is none. */
+            summary?: components["schemas"]["trunkline.quality.v1.SummaryDraft"];
+        };
         /** @description An appeal or a correction of a released evaluation. */
         "trunkline.quality.v1.Review": {
             /** @description All answers after the decision. */
@@ -15859,6 +16104,27 @@ export interface components {
         "trunkline.quality.v1.SubmitExamResponse": {
             /** @description The result. */
             result?: components["schemas"]["trunkline.quality.v1.ExamResult"];
+        };
+        /** @description A model's summary of a contact. No person has checked it. Show it as plain text. */
+        "trunkline.quality.v1.SummaryDraft": {
+            /**
+             * @description Why there is none.
+             * @enum {string}
+             */
+            failure: "DRAFT_FAILURE_UNSPECIFIED" | "DRAFT_FAILURE_NOT_ALLOWED" | "DRAFT_FAILURE_NO_TEXT" | "DRAFT_FAILURE_TOO_LONG" | "DRAFT_FAILURE_LIMIT_REACHED" | "DRAFT_FAILURE_REFUSED" | "DRAFT_FAILURE_NO_ANSWER" | "DRAFT_FAILURE_BAD_ANSWER" | "DRAFT_FAILURE_EXPIRED";
+            /** @description The model that wrote it. */
+            model: string;
+            /** @description Whether the thread has later messages. A request then drafts it again. */
+            outdated: boolean;
+            /**
+             * @description Its state. The fields from `text` on are set only when it is READY.
+             * @enum {string}
+             */
+            state: "DRAFT_STATE_UNSPECIFIED" | "DRAFT_STATE_UNAVAILABLE" | "DRAFT_STATE_AVAILABLE" | "DRAFT_STATE_WAITING" | "DRAFT_STATE_READY" | "DRAFT_STATE_FAILED";
+            /** @description The summary, of at most 1,000 characters. */
+            text: string;
+            /** @description The suggested result, one of the company's wrap-up codes; empty for none. */
+            wrapUpCode: string;
         };
         /** @description The text of a recording, with card numbers masked. It is stored beside the recording. */
         "trunkline.quality.v1.Transcript": {
@@ -21334,6 +21600,78 @@ export interface operations {
             };
         };
     };
+    GetOwnSummary: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path: {
+                /** @description The agent, `agt_…`. */
+                agent_id: string;
+                /** @description The contact, `ctc_…`. */
+                contact_id: string;
+            };
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            /** @description The result. */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["trunkline.quality.v1.GetOwnSummaryResponse"];
+                };
+            };
+            /** @description What went wrong. */
+            default: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
+    RequestOwnSummary: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path: {
+                /** @description The agent, `agt_…`. */
+                agent_id: string;
+                /** @description The contact, `ctc_…`. */
+                contact_id: string;
+            };
+            cookie?: never;
+        };
+        requestBody?: {
+            content: {
+                "application/json": components["schemas"]["trunkline.quality.v1.RequestOwnSummaryRequest"];
+            };
+        };
+        responses: {
+            /** @description The result. */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["trunkline.quality.v1.RequestOwnSummaryResponse"];
+                };
+            };
+            /** @description What went wrong. */
+            default: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
     GetDeskThread: {
         parameters: {
             query?: {
@@ -25699,6 +26037,42 @@ export interface operations {
             };
         };
     };
+    GetEvaluationDraft: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path: {
+                /** @description The company, `cmp_…`. */
+                company_id: string;
+                /** @description The contact, `ctc_…`. */
+                contact_id: string;
+                /** @description The evaluation, `evl_…`. */
+                evaluation_id: string;
+            };
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            /** @description The result. */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["trunkline.quality.v1.GetEvaluationDraftResponse"];
+                };
+            };
+            /** @description What went wrong. */
+            default: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
     OpenCalibration: {
         parameters: {
             query?: never;
@@ -25993,6 +26367,78 @@ export interface operations {
                 };
                 content: {
                     "application/json": components["schemas"]["trunkline.quality.v1.GetCallTranscriptResponse"];
+                };
+            };
+            /** @description What went wrong. */
+            default: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
+    GetSummary: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path: {
+                /** @description The company, `cmp_…`. */
+                company_id: string;
+                /** @description The contact, `ctc_…`. */
+                contact_id: string;
+            };
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            /** @description The result. */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["trunkline.quality.v1.GetSummaryResponse"];
+                };
+            };
+            /** @description What went wrong. */
+            default: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
+    RequestSummary: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path: {
+                /** @description The company, `cmp_…`. */
+                company_id: string;
+                /** @description The contact, `ctc_…`. */
+                contact_id: string;
+            };
+            cookie?: never;
+        };
+        requestBody?: {
+            content: {
+                "application/json": components["schemas"]["trunkline.quality.v1.RequestSummaryRequest"];
+            };
+        };
+        responses: {
+            /** @description The result. */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["trunkline.quality.v1.RequestSummaryResponse"];
                 };
             };
             /** @description What went wrong. */
@@ -26649,6 +27095,41 @@ export interface operations {
             };
         };
     };
+    GetDraftUsage: {
+        parameters: {
+            query?: {
+                /** @description The month, as `2026-12`; the running one when empty. */
+                month?: string;
+            };
+            header?: never;
+            path: {
+                /** @description The company, `cmp_…`. */
+                company_id: string;
+            };
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            /** @description The result. */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["trunkline.quality.v1.GetDraftUsageResponse"];
+                };
+            };
+            /** @description What went wrong. */
+            default: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
     ListErasures: {
         parameters: {
             query?: {
@@ -27292,6 +27773,40 @@ export interface operations {
                 };
                 content: {
                     "application/json": components["schemas"]["trunkline.quality.v1.PreviewScoreResponse"];
+                };
+            };
+            /** @description What went wrong. */
+            default: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
+    GetDraftAgreement: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path: {
+                /** @description The company, `cmp_…`. */
+                company_id: string;
+                /** @description The form, `frm_…`. */
+                form_id: string;
+            };
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            /** @description The result. */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["trunkline.quality.v1.GetDraftAgreementResponse"];
                 };
             };
             /** @description What went wrong. */

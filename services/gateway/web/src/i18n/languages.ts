@@ -8,6 +8,7 @@ import type changes from './changes/en.json';
 import type contacts from './contacts/en.json';
 import type credentials from './credentials/en.json';
 import type dialler from './dialler/en.json';
+import type drafts from './drafts/en.json';
 import type en from './en.json';
 import type facts from './facts/en.json';
 import type floor from './floor/en.json';
@@ -53,6 +54,7 @@ export type MessageId =
   | keyof typeof roster
   | keyof typeof contacts
   | keyof typeof credentials
+  | keyof typeof drafts
   | keyof typeof forms
   | keyof typeof bots
   | keyof typeof cases

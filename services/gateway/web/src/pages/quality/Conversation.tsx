@@ -12,10 +12,12 @@ interface Props {
   assessment: Assessment;
   edit?: ((change: Partial<Assessment>) => void) | undefined;
   player: Ref<Seeker>;
+  /** The number of the message to mark and scroll to. */
+  found?: string | undefined;
 }
 
 /** What is scored: a call's recordings, or a thread. */
-export function Conversation({ of, assessment: { marks }, edit, player }: Props): ReactNode {
+export function Conversation({ of, assessment: { marks }, edit, player, found }: Props): ReactNode {
   const t = useText();
   const { companyId: company, contactId: contact } = of;
   const audible = useMay('listen') && of.recordingCount > 0;
@@ -23,7 +25,7 @@ export function Conversation({ of, assessment: { marks }, edit, player }: Props)
     edit?.({ marks: [...marks, { recording, offsetMs: String(ms), key: '', comment: '' }] });
   return (
     <div className="conversation">
-      {of.threadId && <Transcript company={company} contact={contact} />}
+      {of.threadId && <Transcript company={company} contact={contact} found={found} />}
       {audible && (
         <Player
           ref={player}

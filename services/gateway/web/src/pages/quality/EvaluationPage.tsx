@@ -6,6 +6,7 @@ import { useRef, useState, type ReactNode } from 'react';
 
 import { useNames } from '../../api/names';
 import { absent } from '../../api/problem';
+import { evaluationDraftQuery } from '../../api/quality/drafts';
 import {
   appealForClient,
   assignmentsQuery,
@@ -60,6 +61,8 @@ function Loaded({ of, form }: { of: Evaluation; form: Form }): ReactNode {
   const player = useRef<Seeker>(null);
   const { draft, unsaved, edit, forget } = useDraft(`${draftId(of)}-${of.state}`, standing(of));
   const scores = evaluates && (of.state === 'EVALUATION_STATE_ASSIGNED' || of.state === 'EVALUATION_STATE_SUBMITTED');
+  const modelDraft = useQuery({ ...evaluationDraftQuery(of), enabled: scores }).data;
+  const [quotedMessage, showMessage] = useState<string>();
   const [correcting, setCorrecting] = useState(unsaved && !scores);
   const correctable = evaluates && of.availableReviews.includes('REVIEW_KIND_CORRECTION');
   const corrects = correctable && correcting;
@@ -97,7 +100,13 @@ function Loaded({ of, form }: { of: Evaluation; form: Form }): ReactNode {
         <p className="quiet">
           {name(of.queueId)} · {dayTime(of.endedAtMs)}
         </p>
-        <Conversation of={of} assessment={shown} edit={scores ? edit : undefined} player={player} />
+        <Conversation
+          of={of}
+          assessment={shown}
+          edit={scores ? edit : undefined}
+          player={player}
+          found={quotedMessage}
+        />
       </div>
       <aside aria-label={t('scoring.score')}>
         <FormSheet
@@ -108,6 +117,8 @@ function Loaded({ of, form }: { of: Evaluation; form: Form }): ReactNode {
           edit={scores || review ? edit : undefined}
           locked={review ? locked : undefined}
           seek={(recording, ms) => player.current?.seek(recording, ms)}
+          showMessage={showMessage}
+          modelDraft={scores ? modelDraft : undefined}
         />
         <Review of={of} />
         {corrects && <p className="review">{t('review.hint')}</p>}

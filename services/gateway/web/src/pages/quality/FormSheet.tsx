@@ -1,10 +1,19 @@
 import { useQuery } from '@tanstack/react-query';
 import type { ReactNode } from 'react';
 
-import { scoreQuery, type Assessment, type Form, type Question, type Score } from '../../api/quality/evaluations';
+import type { DraftAnswer, EvaluationDraft } from '../../api/quality/drafts';
+import {
+  scoreQuery,
+  type Answer,
+  type Assessment,
+  type Form,
+  type Question,
+  type Score,
+} from '../../api/quality/evaluations';
 import { duration } from '../../format/duration';
 import { useText } from '../../i18n/text';
 import { Late } from '../../parts/Late';
+import { DraftedAnswer, DraftStatus } from '../drafts/DraftedAnswers';
 import { Questions, Total } from './Questions';
 
 interface Props {
@@ -17,10 +26,14 @@ interface Props {
   /** In an appeal or a correction, the questions whose answers stand. The comments stand too. */
   locked?: string[] | undefined;
   seek?: (recording: number, ms: number) => void;
+  showMessage?: (number: string) => void;
+  /** A model's answers, which are offered while the evaluator's can change. */
+  modelDraft?: EvaluationDraft | undefined;
 }
 
 /** A form with its score, answers, marks and feedback. */
-export function FormSheet({ form, version, assessment, score: stored, edit, locked, seek }: Props): ReactNode {
+export function FormSheet(props: Props): ReactNode {
+  const { form, version, assessment, score: stored, edit, locked, seek, showMessage, modelDraft } = props;
   const t = useText();
   const { answers, marks, feedback } = assessment;
   const preview = useQuery({ ...scoreQuery(form, version, answers), enabled: Boolean(edit) });
@@ -29,6 +42,11 @@ export function FormSheet({ form, version, assessment, score: stored, edit, lock
     edit ? !it.conditionKey || preview.data?.askedKeys.includes(it.key) : answers.some(({ key }) => key === it.key);
   const write = locked ? undefined : edit;
   const questions = form.groups.flatMap((it) => it.questions);
+  const setAnswers = edit && ((it: Answer[]) => edit({ answers: it }));
+  const offer = modelDraft && setAnswers && { draft: modelDraft, answers, change: setAnswers };
+  const locate = (it: DraftAnswer) =>
+    it.recording > 0 ? seek?.(it.recording, Number(it.offsetMs)) : showMessage?.(it.messageNumber);
+  const below = (question: Question) => offer && <DraftedAnswer {...offer} question={question} locate={locate} />;
   return (
     <div className="sheet">
       <div className="heading">
@@ -37,7 +55,8 @@ export function FormSheet({ form, version, assessment, score: stored, edit, lock
       </div>
       <Total form={form} score={score} />
       {edit && <Late of={preview} />}
-      <Questions {...{ form, score, answers, asked, locked }} change={edit && ((it) => edit({ answers: it }))} />
+      {offer && <DraftStatus {...offer} asked={questions.filter(asked)} />}
+      <Questions {...{ form, score, answers, asked, locked, below }} change={setAnswers} />
       {[...marks.entries()].map(([index, mark]) => {
         const name = t('scoring.mark', { number: index + 1, at: duration(Number(mark.offsetMs)) });
         const change = (field: 'key' | 'comment', value: string) =>

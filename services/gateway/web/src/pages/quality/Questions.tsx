@@ -44,9 +44,11 @@ interface Props {
   change: ((answers: Answer[]) => void) | undefined;
   /** The questions whose answers stand. */
   locked?: string[] | undefined;
+  /** What stands below a question's answers. */
+  below?: ((question: Question) => ReactNode) | undefined;
 }
 
-export function Questions({ form, score, answers, asked, change, locked }: Props): ReactNode {
+export function Questions({ form, score, answers, asked, change, locked, below }: Props): ReactNode {
   const t = useText();
   const answer = (given: Answer) => change?.([...answers.filter((it) => it.key !== given.key), given]);
   return [...form.groups.entries()].map(([index, group]) => (
@@ -67,7 +69,9 @@ export function Questions({ form, score, answers, asked, change, locked }: Props
           of={it}
           given={answers.find(({ key }) => key === it.key)}
           answer={change && !locked?.includes(it.key) ? answer : undefined}
-        />
+        >
+          {below?.(it)}
+        </QuestionRow>
       ))}
     </section>
   ));
@@ -92,8 +96,9 @@ function QuestionRow(props: {
   of: Question;
   given: Answer | undefined;
   answer: ((given: Answer) => void) | undefined;
+  children: ReactNode;
 }): ReactNode {
-  const { of, given, answer } = props;
+  const { of, given, answer, children } = props;
   const t = useText();
   const id = useId();
   const choices = useChoices()(of);
@@ -128,6 +133,7 @@ function QuestionRow(props: {
           </label>
         ))}
       </fieldset>
+      {children}
       {of.guidance && (
         <details className="guidance small">
           <summary aria-describedby={id}>{t('scoring.guidance')}</summary>

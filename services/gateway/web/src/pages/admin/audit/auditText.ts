@@ -32,6 +32,8 @@ export const ACTIONS: Record<string, MessageId> = {
   call_taken_over: 'audit.callTakenOver',
   recording_heard: 'audit.recordingHeard',
   transcript_read: 'speech.audit.read',
+  summary_requested: 'drafts.audit.requested',
+  summary_read: 'drafts.audit.read',
   threads_searched: 'search.audit',
   transcripts_searched: 'speech.audit.searched',
   voicemail_heard: 'audit.voicemailHeard',

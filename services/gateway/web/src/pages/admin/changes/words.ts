@@ -58,6 +58,7 @@ const TEXTS = new Set([
   'staff_number',
   'sip_user',
   'screen_pop',
+  'server',
   'term',
   'next',
   'receipt',

@@ -24,6 +24,7 @@ import {
 } from '../fields/Fields';
 import { More, Rows, Section } from '../fields/Groups';
 import { Part, useBound, valueAt } from '../fields/scope';
+import { DraftFields } from '../forms/lazyForms';
 import { LendingFields } from '../forms/SharingFields';
 import { QueuesField } from '../forms/SmallForms';
 import { SpeechFields } from './SpeechFields';
@@ -139,6 +140,7 @@ export function ClientFields(): ReactNode {
         <SpanField k="service_level_threshold" />
       </Section>
       <SpeechFields />
+      <DraftFields />
       <More title={t('setup.client.invoicing')} keys="invoicing">
         <Invoicing />
       </More>

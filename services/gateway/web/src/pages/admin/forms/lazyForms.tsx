@@ -19,4 +19,5 @@ export const Trunks = onDemand(async () => (await import('./OperatorForms')).Tru
 export const OperatorForm = onDemand(async () => (await import('./OperatorForms')).OperatorForm);
 export const PromptForm = onDemand(async () => (await import('../prompts/PromptForm')).PromptForm);
 export const RuleSets = onDemand(async () => (await import('../campaigns/RuleSets')).RuleSets);
+export const DraftFields = onDemand(async () => (await import('../clients/DraftFields')).DraftFields);
 export const InterpreterFields = onDemand(async () => (await import('../clients/InterpreterFields')).InterpreterFields);

@@ -24,6 +24,7 @@ import { Recordings } from '../../../report/recordings/Recordings';
 import { counted, merged, phases } from '../../../report/contacts/seconds';
 import { Story } from '../../../report/contacts/Story';
 import { ThreadMessages, Transcript } from '../../../report/threads/Transcript';
+import { ContactSummary } from '../../drafts/ContactSummary';
 import { ScoreContact } from '../../quality/ScoreContact';
 import { CallCost, useCharges } from './CallCost';
 import { InterpreterCalls } from './InterpreterCalls';
@@ -39,7 +40,7 @@ export function Call(): ReactNode {
   const { contact, facts = [], legs = [] } = read.data ?? {};
   const billed = useMay('invoices');
   const charges = useCharges(company, billed ? contact : undefined, facts);
-  const evaluates = useMay('evaluate');
+  const [evaluates, listens] = [useMay('evaluate'), useMay('listen')];
   useTitle(t('call.title'));
   if (read.error instanceof Problem && read.error.status === 404) return <Missing />;
   const items = charges.months?.flatMap((it) => it.items) ?? [];
@@ -52,6 +53,9 @@ export function Call(): ReactNode {
       <Seconds phases={phases(facts, read.dataUpdatedAt, contact?.interpreterCalls)} counted={spans} addedMs={0} />
       {evaluates && contact && contact.endedAtMs !== '0' && contact.agentSegments.length > 0 && (
         <ScoreContact company={company} contact={id} />
+      )}
+      {listens && contact && contact.agentSegments.length > 0 && (
+        <ContactSummary key={id} company={company} contact={id} />
       )}
       <Recordings company={company} contact={id} facts={facts} found={line} />
       {contact && (

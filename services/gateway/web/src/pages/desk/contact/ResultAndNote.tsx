@@ -1,4 +1,4 @@
-import { useEffect, useMemo, type ReactNode } from 'react';
+import { lazy, Suspense, useEffect, useMemo, useRef, type ReactNode } from 'react';
 
 import { draftOwner, useDrafts, type AtDesk, type Slot } from '../../../api/desk/desk';
 import { RETRY_MS, type DraftView } from '../../../api/desk/wrapUpDrafts';
@@ -8,12 +8,21 @@ import { shortcutProps } from '../Command';
 import { ContactReason } from './ContactReason';
 import { PromiseCallback } from './PromiseCallback';
 
+const NOTE_LEN_MAX = 2000;
+
+/** It is loaded at once, since a failed download reloads the page. The desk works without it. */
+const summary = import('../../drafts/DeskSummary')
+  .then((it) => ({ default: it.DeskSummary }))
+  .catch(() => ({ default: (): ReactNode => null }));
+const DeskSummary = lazy(() => summary);
+
 /** The wrap-up code and the note. Both are saved as they are entered. */
 export function ResultAndNote(props: { agentId: string; slot: Slot; contact: AtDesk | undefined }): ReactNode {
   const { agentId, slot, contact } = props;
   const { offerId, contactId, companyId } = slot;
   const t = useText();
   const drafts = useDrafts();
+  const noteField = useRef<HTMLTextAreaElement>(null);
   const owner = useMemo(
     () => draftOwner(agentId, { offerId, contactId, companyId }),
     [agentId, offerId, contactId, companyId],
@@ -37,14 +46,26 @@ export function ResultAndNote(props: { agentId: string; slot: Slot; contact: AtD
         <h2>{t('desk.resultAndNote')}</h2>
         <SaveState of={draft} />
       </div>
+      <Suspense>
+        {contact && (
+          <DeskSummary
+            {...{ agentId, slot, noteField }}
+            codes={contact.wrapUpCodes}
+            note={draft.note}
+            noteLenMax={NOTE_LEN_MAX}
+            edit={(changes) => drafts.edit(owner, changes)}
+          />
+        )}
+      </Suspense>
       {contact && <Codes of={contact.wrapUpCodes} group={offerId} code={draft.wrapUpCode} choose={choose} />}
       {contact && <ContactReason key={contactId} agentId={agentId} contactId={contactId} />}
       <textarea
+        ref={noteField}
         aria-label={t('desk.note')}
         placeholder={t('desk.note')}
         {...shortcutProps('Alt+N')}
         value={draft.note}
-        maxLength={2000}
+        maxLength={NOTE_LEN_MAX}
         onChange={(event) => drafts.edit(owner, { note: event.target.value })}
       />
       {contact?.contact?.caller && (

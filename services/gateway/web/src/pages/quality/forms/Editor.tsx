@@ -8,6 +8,7 @@ import { Late } from '../../../parts/Late';
 import { Failed, Refusal } from '../../../parts/Why';
 import { FieldSourceContext, useSettled } from '../../admin/changes/context';
 import { same } from '../../admin/changes/edits';
+import { useComparison } from '../../drafts/Agreement';
 import { Tag } from './fields';
 import { FormSettings } from './FormSettings';
 import { changeCount, tidy, type DraftForm } from './model';
@@ -46,6 +47,7 @@ export function Editor({ company, form, draft, newest, needsApproval, keep, dupl
   const [base, tidied] = [draft ? draft.base : newest, tidy(form)];
   const json = JSON.stringify(tidied);
   const check = useQuery(previewQuery(company, useSettled(json)));
+  const comparison = useComparison(company, newest);
   const saving = useMutation({
     mutationFn: (comment: string) => save({ id, base, form: tidied, comment }),
     onSuccess: (problems) => problems.length === 0 && keep(id, undefined),
@@ -115,10 +117,10 @@ export function Editor({ company, form, draft, newest, needsApproval, keep, dupl
               </div>
             </section>
           )}
-          <fieldset className="settings-page form-fields" disabled={saving.isPending}>
+          <fieldset className={`settings-page form-fields ${comparison ? 'compared' : ''}`} disabled={saving.isPending}>
             <FormSettings {...{ company, form, problems, change }} saved={base} />
             <Sections
-              {...{ form, problems, change }}
+              {...{ form, problems, change, comparison }}
               saved={base}
               shareBasisPoints={check.data?.groupShareBasisPoints ?? []}
             />

@@ -6,6 +6,8 @@ import { same } from '../../admin/changes/edits';
 import { Labelled, LongText, Options, Problems, SelectField, TickField, type Option } from '../../admin/fields/Fields';
 import { Cross } from '../../admin/fields/Groups';
 import { Part, useBound } from '../../admin/fields/scope';
+import { AgreementCell, AgreementDetails } from '../../drafts/Agreement';
+import type { Comparison } from '../../drafts/comparison';
 import { addChoice } from './edits';
 import { Cell, RowButtons, Scope, Tag, type RowActions } from './fields';
 import { QUESTION_DEFAULTS, tidyQuestion, type DraftQuestion } from './model';
@@ -17,6 +19,7 @@ interface Props extends RowActions {
   all: DraftQuestion[];
   saved: DraftQuestion[] | undefined;
   problems: FormProblem[];
+  comparison: Comparison | undefined;
   open: boolean;
   expand: () => void;
   /** `focus` selects a control of the question that gets the focus afterwards. */
@@ -28,7 +31,7 @@ const CLASSES = ['customer', 'business', 'compliance'] as const;
 
 /** A question's row, and its fields while it is open. */
 export function QuestionEditor(props: Props): ReactNode {
-  const { of, saved, problems, open, expand, write, move, remove } = props;
+  const { of, saved, problems, comparison, open, expand, write, move, remove } = props;
   const t = useText();
   const id = useId();
   const [before, tidied] = [saved?.find((it) => it.key === of.key), tidyQuestion(of)];
@@ -62,10 +65,12 @@ export function QuestionEditor(props: Props): ReactNode {
               {points}
             </span>
           )}
+          {comparison && <AgreementCell of={comparison} question={of} />}
           <RowButtons about={text} move={move} remove={remove} />
         </div>
         <Problems id={id} of={ofRow.map((it) => it.reason)} />
         {open && <Details {...props} />}
+        {open && comparison && <AgreementDetails of={comparison} question={of} />}
       </Scope>
     </li>
   );

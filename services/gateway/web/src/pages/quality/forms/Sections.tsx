@@ -4,6 +4,8 @@ import { flushSync } from 'react-dom';
 import type { FormProblem } from '../../../api/quality/forms';
 import { useFormats, useText } from '../../../i18n/text';
 import { Problems } from '../../admin/fields/Fields';
+import { AgreementFooter } from '../../drafts/Agreement';
+import type { Comparison } from '../../drafts/comparison';
 import { useShortcuts } from '../../staff/Shortcuts';
 import * as edits from './edits';
 import { Cell, RowButtons, Scope, Tag, useMoveKeys } from './fields';
@@ -17,6 +19,7 @@ interface Props {
   problems: FormProblem[];
   /** Each section's share of the score; empty while the draft has problems. */
   shareBasisPoints: number[];
+  comparison: Comparison | undefined;
   change: (form: DraftForm) => void;
 }
 
@@ -32,7 +35,7 @@ function focusIn(part: string, selector = `[name="${document.activeElement?.getA
 }
 
 /** The sections of a form with their questions, of which one is open. */
-export function Sections({ form, saved, problems, shareBasisPoints, change }: Props): ReactNode {
+export function Sections({ form, saved, problems, shareBasisPoints, comparison, change }: Props): ReactNode {
   const t = useText();
   const { shortPercent } = useFormats();
   const id = useId();
@@ -105,6 +108,7 @@ export function Sections({ form, saved, problems, shareBasisPoints, change }: Pr
         <span>{t('forms.sectionAndQuestion')}</span>
         <span>{t('forms.answer')}</span>
         <span>{t('forms.points')}</span>
+        {comparison && <span>{t('drafts.agreement')}</span>}
       </div>
       {[...form.groups.entries()].map(([at, group]) => (
         <div key={at} role="group" aria-label={group.title || t('forms.untitled')} className="form-section">
@@ -115,6 +119,7 @@ export function Sections({ form, saved, problems, shareBasisPoints, change }: Pr
                 key={it.key}
                 of={it}
                 all={all}
+                comparison={comparison}
                 saved={savedQuestions}
                 problems={inside(problems, `groups[${at}].questions[${index}]`)}
                 open={it.key === openKey}
@@ -144,6 +149,7 @@ export function Sections({ form, saved, problems, shareBasisPoints, change }: Pr
         )}
         <span className="quiet">{t('forms.keys')}</span>
       </div>
+      {comparison && <AgreementFooter of={comparison} />}
     </>
   );
 }

@@ -1,1 +1,0 @@
-export{t as Callbacks,n as NextCallbacks}from"./Callbacks-Dq1xwQ6f.js";

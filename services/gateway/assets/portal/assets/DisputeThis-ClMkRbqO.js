@@ -1,0 +1,1 @@
+export{t as DisputeThis}from"./DisputeThis-eXQS4Mg8.js";

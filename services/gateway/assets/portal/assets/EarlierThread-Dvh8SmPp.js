@@ -1,1 +1,0 @@
-export{t as EarlierThread}from"./EarlierThread-B7K5zu1d.js";

@@ -1,0 +1,1 @@
+export{t as EarlierThread}from"./EarlierThread-BWZip0uJ.js";
