@@ -145,7 +145,7 @@ mod tests {
             "a date, or the name of something that is defined",
             "ChooseContactReasonRequest.reason CreateExportRequest CreateScheduleRequest ListFormat cluster columns \
              confirmed_removals currency date digest due_date everyone_of field first_date keys last_date month page \
-             page_token paid_on price_name rate_date registry site week wrap_up_codes",
+             page_token paid_on price_name rate_date registry site week wrap_up_codes CallInterpreterRequest.language",
         ),
         (
             "a filter or a question",

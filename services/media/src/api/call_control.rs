@@ -237,7 +237,7 @@ impl CallService for CallApi {
         request: Request<api::CallInterpreterRequest>,
     ) -> Result<Response<api::CallInterpreterResponse>, Status> {
         let it = request.into_inner();
-        let line_id = id(&it.line_id)?;
+        let line_id = id(&it.interpreter_line_id)?;
         let digits = dial_string(&self.0, &line_id, &it.language).await;
         let request = InterpreterRequest { line_id, language: it.language, digits };
         let command = CallControl::CallInterpreter(Box::new(request));

@@ -14,10 +14,11 @@ use super::request::{UNANCHORED_RPCS, keep_to_itself, open_to_supervisors, resol
 use crate::surface::{Route, Surface};
 
 /// The messages with a company's ids and no owner field, and what holds them to the scope.
-const WITHOUT_OWNER: [(&str, &str); 6] = [
+const WITHOUT_OWNER: [(&str, &str); 7] = [
     ("AgentCall", "the filter resolves its contact"),
     ("AgentView", "its contact is that of a slot"),
     ("AudioQualityRow", "the filter reads the company of its worst contact"),
+    ("CallInterpreterLine", "it is part of an AgentCall"),
     ("DialPreviewResponse", "the admitted request made the contact"),
     ("PlaceCallResponse", "the admitted request made the contact"),
     ("PromiseCallbackResponse", "the admitted request made the contact"),

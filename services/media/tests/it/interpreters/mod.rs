@@ -35,7 +35,7 @@ fn request(centre: &Centre, line_id: &str) -> CallInterpreterRequest {
     CallInterpreterRequest {
         contact_id: centre.contact_id.to_string(),
         agent_id: "agt_anna".to_owned(),
-        line_id: line_id.to_owned(),
+        interpreter_line_id: line_id.to_owned(),
         language: "es".to_owned(),
     }
 }

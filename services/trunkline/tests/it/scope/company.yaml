@@ -17,6 +17,7 @@
       - { id: inb_$NAME, name: $NAME, queue: que_$NAME-chat, api: {} }
       - { id: inb_$NAME-bot, name: $NAME, queue: que_$NAME-chat, api: {}, bot: { name: Ada, url: "http://$BOT/bot", silence: 10m } }
       - { id: inb_$NAME-site, name: $NAME, queue: que_$NAME-chat, web_chat: { origins: ["https://shop.example"] } }
+    interpreter_lines: [{ id: itp_$NAME, name: $NAME, number: "+49302312549$DIGIT", languages: [{ language: es }] }]
     canned_replies: [{ id: rpl_$NAME, title: $NAME, shortcut: hi, text: $NAME }]
     scripts: [{ id: scr_$NAME, title: $NAME, text: $SCRIPT }]
     campaigns: [{ id: cpg_$NAME, queue: que_$NAME, purpose: survey, mode: preview, caller_id: "+49302312540$DIGIT" }]

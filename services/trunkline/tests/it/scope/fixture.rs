@@ -80,7 +80,7 @@ pub fn objects(cluster: &Cluster, name: &str, digit: u8, findings: &mut Vec<Stri
     #[rustfmt::skip]
     let defined = [
         ("company", "cmp"), ("queue", "que"), ("staff_group", "stg"), ("inbox", "inb"), ("canned_reply", "rpl"), ("script", "scr"),
-        ("campaign", "cpg"), ("exam", "exm"), ("trial", "trl"), ("form", "frm"), ("flow", "flw"),
+        ("campaign", "cpg"), ("exam", "exm"), ("trial", "trl"), ("form", "frm"), ("flow", "flw"), ("interpreter_line", "itp"),
     ];
     objects.extend(defined.map(|(noun, prefix)| (noun, vec![format!("{prefix}_{name}")])));
     let numbered = [("agent", "agt"), ("team", "tem"), ("skill", "skl")];

@@ -120,7 +120,7 @@ impl Conversation {
 
     #[track_caller]
     fn call_interpreter(&self, language: &str) {
-        self.command("callInterpreter", json!({"lineId": "itp_lingua", "language": language}));
+        self.command("callInterpreter", json!({"interpreterLineId": "itp_lingua", "language": language}));
     }
 
     /// The caller hangs up. Gives the contact's one call to the line.
