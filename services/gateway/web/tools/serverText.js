@@ -27,7 +27,7 @@ const UNSHOWN = [
   // Words that text-to-speech speaks.
   /^crates\/rules\/spoken\//,
   // Prompts of the language model, and why a draft waits, which only the operator's log has.
-  /^crates\/rules\/quality\/src\/drafts\/(prompt|answers)|^services\/quality\/src\/drafts\//,
+  /^crates\/rules\/quality\/src\/drafts\/answers|^services\/quality\/src\/drafts\//,
   // Documents, which have a language of their own.
   /^crates\/invoices\/src\/(language|pdf|ubl|cii)|^services\/billing\/src\/print\/(cause|words)/,
 ];

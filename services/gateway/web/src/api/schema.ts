@@ -14254,7 +14254,7 @@ export interface components {
             /** @description One of its languages, as `es`. */
             language?: string;
             /** @description An interpreter line of the contact's company, `itp_…`. */
-            lineId?: string;
+            interpreterLineId?: string;
         };
         /** @description The interpreter line is being called. */
         "trunkline.media.v1.CallInterpreterResponse": Record<string, never>;
@@ -17765,11 +17765,11 @@ export interface components {
         };
         /** @description A personal value in a fact. */
         "trunkline.reporting.v1.PersonalValue": {
-            /** @description The stored field, such as `contacts.About.link`; empty for an `evaluation_comment`. */
+            /** @description The stored field, such as `contacts.About.link`; empty for an `evaluation_comment` and a `model_draft`. */
             field: string;
             /**
              * @description `caller`, `forwarded_by`, `callback_number`, `external_number`, `digits`, `ivr_result`, `reference`, `subject`, `link`,
-             *     `sip_call_id`, `sip_dialog` or `evaluation_comment`; for any other field its name, such as `note`.
+             *     `sip_call_id`, `sip_dialog`, `evaluation_comment` or `model_draft`; for any other field its name, such as `note`.
              */
             kind: string;
             /**

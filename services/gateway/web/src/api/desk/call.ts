@@ -107,8 +107,8 @@ export function callControl(agentId: string, contactId: string) {
     sendDtmf: (digits: string) => body(api.POST('/v1/contacts/{contact_id}:sendDtmf', request({ digits }))),
     record: (action: RecordingAction) => body(api.POST('/v1/contacts/{contact_id}:record', request({ action }))),
     consult: (to: TransferTarget) => body(api.POST('/v1/contacts/{contact_id}:consult', request(to))),
-    callInterpreter: (to: { lineId: string; language: string }) =>
-      body(api.POST('/v1/contacts/{contact_id}:callInterpreter', request(to))),
+    callInterpreter: ({ lineId, language }: { lineId: string; language: string }) =>
+      body(api.POST('/v1/contacts/{contact_id}:callInterpreter', request({ interpreterLineId: lineId, language }))),
     transfer: (to: TransferTarget) => body(api.POST('/v1/contacts/{contact_id}:transfer', request(to))),
   };
 }

@@ -1,6 +1,6 @@
 /** Drafts by a language model: summaries, answers of evaluations, their agreement and the month's usage. */
 
-import { keepPreviousData, queryOptions } from '@tanstack/react-query';
+import { keepPreviousData, queryOptions, useQuery } from '@tanstack/react-query';
 
 import { api, body } from '../client';
 import type { components } from '../schema';
@@ -78,3 +78,9 @@ export const usageQuery = (company_id: string) =>
     queryFn: ({ signal }) =>
       body(api.GET('/v1/companies/{company_id}/drafts', { params: { path: { company_id } }, signal })),
   });
+
+/** Whether a company may have drafts. Asking for one of another company would only add an entry to the audit log. */
+export function useMayHaveDrafts(company: string, wanted = true): boolean {
+  const { data, isError } = useQuery({ ...usageQuery(company), enabled: wanted, retry: false });
+  return wanted && (data ? data.tokenCountMax !== '0' : isError);
+}

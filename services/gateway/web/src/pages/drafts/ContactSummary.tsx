@@ -2,7 +2,7 @@ import { useMutation, useQuery, useQueryClient } from '@tanstack/react-query';
 import type { ReactNode } from 'react';
 
 import { useResultNames } from '../../api/names';
-import { requestSummary, summaryQuery } from '../../api/quality/drafts';
+import { requestSummary, summaryQuery, useMayHaveDrafts } from '../../api/quality/drafts';
 import { useText } from '../../i18n/text';
 import { Late } from '../../parts/Late';
 import { DraftMark } from './DraftMark';
@@ -13,7 +13,7 @@ export function ContactSummary({ company, contact }: { company: string; contact:
   const t = useText();
   const [queries, resultName] = [useQueryClient(), useResultNames(company)];
   const query = summaryQuery(company, contact);
-  const read = useQuery(query);
+  const read = useQuery({ ...query, enabled: useMayHaveDrafts(company) });
   const request = useMutation({
     mutationFn: () => requestSummary(company, contact),
     onSuccess: (summary) => queries.setQueryData(query.queryKey, summary),

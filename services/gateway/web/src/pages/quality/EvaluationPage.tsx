@@ -6,7 +6,7 @@ import { useRef, useState, type ReactNode } from 'react';
 
 import { useNames } from '../../api/names';
 import { absent } from '../../api/problem';
-import { evaluationDraftQuery } from '../../api/quality/drafts';
+import { evaluationDraftQuery, useMayHaveDrafts } from '../../api/quality/drafts';
 import {
   appealForClient,
   assignmentsQuery,
@@ -61,7 +61,7 @@ function Loaded({ of, form }: { of: Evaluation; form: Form }): ReactNode {
   const player = useRef<Seeker>(null);
   const { draft, unsaved, edit, forget } = useDraft(`${draftId(of)}-${of.state}`, standing(of));
   const scores = evaluates && (of.state === 'EVALUATION_STATE_ASSIGNED' || of.state === 'EVALUATION_STATE_SUBMITTED');
-  const modelDraft = useQuery({ ...evaluationDraftQuery(of), enabled: scores }).data;
+  const modelDraft = useQuery({ ...evaluationDraftQuery(of), enabled: useMayHaveDrafts(of.companyId, scores) }).data;
   const [quotedMessage, showMessage] = useState<string>();
   const [correcting, setCorrecting] = useState(unsaved && !scores);
   const correctable = evaluates && of.availableReviews.includes('REVIEW_KIND_CORRECTION');
