@@ -39,7 +39,7 @@ impl QualityApi {
     /// The summary has all that was said, so an agent that has transferred the contact gets none.
     async fn of_agent(&self, agent_id: &str, contact_id: &str) -> Result<SummarisedContact, Status> {
         let (agent_id, contact_id) = (id::<AgentId>(agent_id)?, id::<ContactId>(contact_id)?);
-        let port = self.0.of_agent(&agent_id)?;
+        let (port, asking) = (self.0.of_agent(&agent_id)?, agent_id.clone());
         let found = port.read(move |rows| {
             let (company_id, it) = own_contact(rows, &agent_id, &contact_id)?;
             let last = it
@@ -51,6 +51,10 @@ impl QualityApi {
             if last { Ok((key, it)) } else { Err(Rejection::NotHandled) }
         });
         let (key, contact) = found.await?.map_err(refused)?;
+        let works_for = port.context().with_directory(|it, now| it.works_for(&asking, &key.company_id, now));
+        if contact.ended_at.is_some() && !works_for {
+            return Err(refused(Rejection::Unknown("contact")));
+        }
         Ok(SummarisedContact { port, key, contact })
     }
 }

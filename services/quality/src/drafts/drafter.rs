@@ -38,6 +38,8 @@ impl Drop for Reservation<'_> {
 struct Attempt<'a> {
     usage: ModelUsage,
     reservation: Option<Reservation<'a>>,
+    /// What the server said of its answer.
+    detail: String,
 }
 
 enum DraftError {
@@ -70,7 +72,11 @@ impl Drafter {
         let month =
             self.port.context().with_directory(|directory, now| LocalMonth::holding(directory, now, now));
         let month = month.map(|it| it.month.to_string()).unwrap_or_default();
-        let mut attempt = Attempt { usage: ModelUsage { month, ..ModelUsage::default() }, reservation: None };
+        let mut attempt = Attempt {
+            usage: ModelUsage { month, ..ModelUsage::default() },
+            reservation: None,
+            detail: String::new(),
+        };
         let failure = match Box::pin(self.make(key, since, &mut attempt)).await {
             Ok(()) => return Ok("done"),
             Err(DraftError::Final(failure)) => failure,
@@ -78,6 +84,9 @@ impl Drafter {
             Err(DraftError::Later(_)) if attempt.usage.token_count > 0 => DraftFailure::NoAnswer,
             Err(DraftError::Later(status)) => return Err(status),
         };
+        if !attempt.detail.is_empty() {
+            tracing::warn!(contact_id = %key.contact_id, failure = failure.as_str(), detail = attempt.detail, "a draft has failed");
+        }
         let (DraftKey { company_id, contact_id, evaluation_id }, usage) =
             (key.clone(), attempt.usage.clone());
         let failed = QualityFact::DraftFailed { company_id, contact_id, evaluation_id, usage, failure };
@@ -188,8 +197,9 @@ impl Drafter {
         let completion = Box::pin(self.server.complete(prompt)).await;
         let completion =
             completion.map_err(|reason| Status::unavailable(format!("language model: {reason}")))?;
-        (attempt.usage.model, attempt.usage.token_count) =
-            (completion.model, completion.token_count.unwrap_or(token_count));
+        // A wrong number must not use up the month.
+        attempt.usage.token_count = completion.token_count.map_or(token_count, |it| it.min(token_count));
+        (attempt.usage.model, attempt.detail) = (completion.model, completion.detail);
         Ok(completion.answer?)
     }
 }

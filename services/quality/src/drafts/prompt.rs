@@ -21,6 +21,8 @@ const SUMMARY_LEN_ASKED: usize = 600;
 const QUOTATION_LEN_ASKED: usize = 120;
 /// Models refuse a request that allows more than they can write.
 const ANSWER_TOKEN_COUNT_MAX: u64 = 8_000;
+/// The most letters and digits that a text has for each token. English has about four.
+const LETTER_COUNT_MAX: u64 = 10;
 /// The tokens that a chat template and the keys of an answer may add.
 const FRAME_TOKEN_COUNT: u64 = 100;
 
@@ -71,6 +73,11 @@ impl ModelPrompt {
         }
     }
 
+    /// The fewest tokens of the request. A server that reports fewer has read only a part of it.
+    pub fn token_count_min(&self) -> u64 {
+        self.conversation.chars().filter(|it| it.is_alphanumeric()).count() as u64 / LETTER_COUNT_MAX
+    }
+
     /// The most tokens of the request and its answer. A token has at least one byte, and some servers count the schema.
     pub fn token_count_max(&self) -> u64 {
         let len = self.instructions.len() + self.conversation.len() + self.schema.to_string().len();
@@ -108,9 +115,13 @@ fn described(it: &EvaluationQuestion) -> Value {
 
 /// The JSON object of an answer, without the thoughts and the code fence that some models put around it.
 fn parsed(answer: &str) -> Option<Map<String, Value>> {
-    let thought = answer.trim_start().starts_with("<think>");
-    let rest = if thought { answer.split_once("</think>")?.1 } else { answer };
-    serde_json::from_str(rest.get(rest.find('{')?..=rest.rfind('}')?)?).ok()
+    let object = |text: &str| serde_json::from_str(text.get(text.find('{')?..=text.rfind('}')?)?).ok();
+    // Some chat templates write the opening tag themselves.
+    match answer.split_once("</think>") {
+        Some((_, rest)) => object(rest).or_else(|| serde_json::from_str(answer).ok()),
+        None if answer.trim_start().starts_with("<think>") => None,
+        None => object(answer),
+    }
 }
 
 /// Names the list of comparisons that a model's answers to a question belong to.

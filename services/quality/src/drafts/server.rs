@@ -87,6 +87,8 @@ pub(super) struct Completion {
     /// `None` when the server may have used tokens, and has not said how many.
     pub token_count: Option<u64>,
     pub answer: Result<String, DraftFailure>,
+    /// For the log, if the draft fails.
+    pub detail: String,
 }
 
 struct ServerState {
@@ -124,15 +126,16 @@ impl LlmServer {
         let request = outside_server::post(&self.config.url, &self.config.api_key)
             .header(CONTENT_TYPE, "application/json");
         let request = request.body(Bytes::from(body.to_string())).map_err(|error| error.to_string())?;
-        let failed =
-            |token_count, failure| Ok(Completion { model: String::new(), token_count, answer: Err(failure) });
+        let failed = |token_count, failure, detail| {
+            Ok(Completion { model: String::new(), token_count, answer: Err(failure), detail })
+        };
         let answer =
             match client.send(request, Duration::from_millis(self.config.timeout_ms), ANSWER_LEN_MAX).await {
                 Ok(answer) => answer,
                 // The model may have run, and each repetition would be charged.
-                Err(HttpError::TimedOut | HttpError::Body { .. }) => {
+                Err(error @ (HttpError::TimedOut | HttpError::Body { .. })) => {
                     self.pause(None);
-                    return failed(None, DraftFailure::NoAnswer);
+                    return failed(None, DraftFailure::NoAnswer, error.to_string());
                 }
                 Err(error) => {
                     self.pause(None);
@@ -140,35 +143,46 @@ impl LlmServer {
                 }
             };
         let text = String::from_utf8_lossy(answer.body());
+        let reason = format!("it answered {}", answer.status());
         match answer.status().as_u16() {
             200..=299 => {
                 self.state.lock().failure_count = 0;
-                Ok(self.completion(&serde_json::from_str(&text).unwrap_or_default()))
+                Ok(self.completion(prompt, &serde_json::from_str(&text).unwrap_or_default()))
             }
             // A proxy has given up while the model ran.
             504 | 524 => {
                 self.pause(None);
-                failed(None, DraftFailure::NoAnswer)
+                failed(None, DraftFailure::NoAnswer, reason)
             }
             400 | 413 | 422 => match refused_parameter(&text, &body) {
                 Some(name) => {
                     self.state.lock().refused.insert(name);
                     Err(format!("it refuses `{name}`, which is no longer sent"))
                 }
-                None => failed(Some(0), DraftFailure::Refused),
+                None => {
+                    let error = &serde_json::from_str::<Value>(&text).unwrap_or_default()["error"];
+                    let detail =
+                        format!("{reason}, type {}, code {}", word(&error["type"]), word(&error["code"]));
+                    failed(Some(0), DraftFailure::Refused, detail)
+                }
             },
+            // It may be about this conversation alone, so the others go on.
+            500 => Err(reason),
             _ => {
                 self.pause(retry_after(answer.headers()));
-                Err(format!("it answered {}", answer.status()))
+                Err(reason)
             }
         }
     }
 
     fn pause(&self, told: Option<Duration>) {
-        let mut state = self.state.lock();
-        state.paused_until =
-            state.paused_until.max(Instant::now() + told.unwrap_or(BACKOFF.pause(state.failure_count)));
-        state.failure_count = state.failure_count.saturating_add(1);
+        let (mut state, now) = (self.state.lock(), Instant::now());
+        // Requests that fail together are one failure.
+        if state.paused_until <= now {
+            state.failure_count = state.failure_count.saturating_add(1);
+        }
+        let pause = told.unwrap_or(BACKOFF.pause(state.failure_count.saturating_sub(1)));
+        state.paused_until = state.paused_until.max(now + pause);
     }
 
     /// It offers no tools, so the model can do nothing but answer.
@@ -190,18 +204,27 @@ impl LlmServer {
         body
     }
 
-    fn completion(&self, body: &Value) -> Completion {
+    fn completion(&self, prompt: &ModelPrompt, body: &Value) -> Completion {
         // An alias can move to another model, so the name in the answer counts.
         let named = |it: &&str| (1..=MODEL_LEN_MAX).contains(&it.len()) && !it.contains(char::is_control);
         let count = |name: &str| body["usage"][name].as_u64();
         let sum = || count("prompt_tokens")?.checked_add(count("completion_tokens")?);
+        let choice = &body["choices"][0];
+        // Ollama cuts a request to its context without an error.
+        let cut = count("prompt_tokens").is_some_and(|it| (1..prompt.token_count_min()).contains(&it));
+        let answer = match &choice["message"]["content"] {
+            Value::Array(parts) => Ok(parts.iter().filter_map(|it| it["text"].as_str()).collect()),
+            content => content.as_str().map(str::to_owned).ok_or(DraftFailure::BadAnswer),
+        };
         Completion {
             model: body["model"].as_str().filter(named).unwrap_or(&self.config.model).to_owned(),
             token_count: count("total_tokens").or_else(sum).filter(|it| *it > 0),
-            answer: body["choices"][0]["message"]["content"]
-                .as_str()
-                .map(str::to_owned)
-                .ok_or(DraftFailure::BadAnswer),
+            answer: if cut { Err(DraftFailure::Refused) } else { answer },
+            detail: if cut {
+                "the server read only a part".to_owned()
+            } else {
+                format!("finish_reason {}", word(&choice["finish_reason"]))
+            },
         }
     }
 }
@@ -218,4 +241,10 @@ fn refused_parameter(error: &str, request: &Value) -> Option<&'static str> {
         .iter()
         .any(|it| message.contains(it));
     OPTIONAL.into_iter().find(|name| unsupported && message.contains(name) && request.get(name).is_some())
+}
+
+/// A code of an answer, for the log. A longer text, such as an error's message, may quote the conversation.
+fn word(value: &Value) -> &str {
+    let code = |it: &&str| it.len() <= 60 && it.bytes().all(|it| it.is_ascii_alphabetic() || it == b'_');
+    value.as_str().filter(code).unwrap_or("none")
 }

@@ -20,6 +20,9 @@ const POLL_SHARE: u32 = 20;
 const RETRY_AFTER_MAX: Duration = Duration::from_secs(600);
 const DRAFT_BACKOFF: Backoff = Backoff::doubling(POLL_INTERVAL, RETRY_AFTER_MAX);
 
+/// By draft: its failures, or `None` if it is not to be begun now.
+type Ranks = BTreeMap<DraftKey, Option<u32>>;
+
 /// Never returns.
 pub(super) async fn work(drafter: Arc<Drafter>, kind: DraftKind) {
     let context = drafter.port.context();
@@ -30,9 +33,10 @@ pub(super) async fn work(drafter: Arc<Drafter>, kind: DraftKind) {
     loop {
         let (now, free_count) = (Instant::now(), context.config.llm.request_count_max - running.len());
         later.retain(|_, (_, at)| now < *at + RETRY_AFTER_MAX);
-        let skipped =
-            later.iter().filter(|(_, (_, at))| now < *at).map(|it| it.0).chain(&begun).cloned().collect();
-        for (key, since) in next(&drafter, kind, skipped, free_count).await {
+        let mut ranks: Ranks =
+            later.iter().map(|(key, (count, at))| (key.clone(), (*at <= now).then_some(*count))).collect();
+        ranks.extend(begun.iter().map(|key| (key.clone(), None)));
+        for (key, since) in next(&drafter, kind, ranks, free_count).await {
             begun.insert(key.clone());
             let drafter = Arc::clone(&drafter);
             running.spawn(async move { (Box::pin(drafter.draft(&key, since)).await, key) });
@@ -54,14 +58,18 @@ pub(super) async fn work(drafter: Arc<Drafter>, kind: DraftKind) {
             later.insert(key, (failure_count + 1, Instant::now() + DRAFT_BACKOFF.pause(failure_count)));
         }
         last_reason = reason;
+        // A server that fails every request at once would be sent the whole queue without a pause.
+        if !last_reason.is_empty() {
+            tokio::time::sleep(POLL_INTERVAL).await;
+        }
     }
 }
 
-/// The first drafts that can be made now, or that never can.
+/// The first drafts that can be made now, or that never can. Those that have failed are last, so that none holds up the others.
 async fn next(
     drafter: &Drafter,
     kind: DraftKind,
-    skipped: BTreeSet<DraftKey>,
+    ranks: Ranks,
     count_max: usize,
 ) -> Vec<(DraftKey, Timestamp)> {
     if count_max == 0 {
@@ -69,7 +77,9 @@ async fn next(
     }
     let (port, paused) = (drafter.port.clone(), drafter.server.paused());
     let now = port.context().platform.clock.now();
-    let all = drafter.port.read(move |rows| drafts::waiting(rows, kind)).await.unwrap_or_default();
+    let mut all = drafter.port.read(move |rows| drafts::waiting(rows, kind)).await.unwrap_or_default();
+    all.retain(|(key, _)| ranks.get(key) != Some(&None));
+    all.sort_by_key(|(key, _)| ranks.get(key).copied());
     let mut consents = BTreeMap::new();
     for (key, _) in &all {
         consents
@@ -81,9 +91,8 @@ async fn next(
     }
     let due = port.read(move |rows| {
         let due = |(key, since): &(DraftKey, Timestamp)| {
-            !skipped.contains(key)
-                && !drafts::source(rows, key, consents[&key.company_id], (*since, now))
-                    .is_ok_and(|(_, source)| paused || source == DraftSource::Pending)
+            !drafts::source(rows, key, consents[&key.company_id], (*since, now))
+                .is_ok_and(|(_, source)| paused || source == DraftSource::Pending)
         };
         all.into_iter().filter(due).take(count_max).collect()
     });

@@ -66,13 +66,14 @@ impl QualityClient {
             let request = request.clone();
             async move { EvaluationServiceClient::new(channel).export_comments(request).await }
         };
-        let comments = Box::pin(self.owners.ask(Some(cell), REQUEST_TIME_MAX, ask)).await?.comments;
-        let value = |value| PersonalValue {
+        let texts = Box::pin(self.owners.ask(Some(cell), REQUEST_TIME_MAX, ask)).await?;
+        let value = |kind: &str, value| PersonalValue {
             occurred_at_ms: at_ms,
-            kind: "evaluation_comment".to_owned(),
+            kind: kind.to_owned(),
             value,
             field: String::new(),
         };
-        Ok(comments.into_iter().map(value).collect())
+        let comments = texts.comments.into_iter().map(|it| value("evaluation_comment", it));
+        Ok(comments.chain(texts.drafts.into_iter().map(|it| value("model_draft", it))).collect())
     }
 }

@@ -108,7 +108,9 @@ fn quotation(line: &str, quoted: &str) -> Option<String> {
     };
     let (line, quoted): (Vec<char>, Vec<char>) = (line.chars().collect(), quoted.chars().collect());
     let ((places, all), (_, wanted)) = (letters(&line), letters(&quoted));
-    if !(QUOTATION_LEN_MIN.min(all.len()).max(1)..=QUOTATION_LEN_MAX).contains(&wanted.len()) {
+    // A Chinese, Japanese or Korean character says as much as several letters.
+    let len: usize = wanted.iter().map(|it| if *it >= '\u{2e80}' { 2 } else { 1 }).sum();
+    if wanted.is_empty() || wanted.len() > QUOTATION_LEN_MAX || (len < QUOTATION_LEN_MIN && wanted != all) {
         return None;
     }
     let at = all.windows(wanted.len()).position(|it| it == wanted)?;

@@ -303,13 +303,15 @@ impl EvaluationService for QualityApi {
             self.company_port(&request.get_ref().company_id)?,
             id::<ContactId>(&request.get_ref().contact_id)?,
         );
-        let texts = port.read(move |rows| {
-            [rules::comments, drafts::texts].map(|of| of(rows, &company_id, &contact_id)).concat()
-        });
-        let mut comments = texts.await?;
-        open_texts(&port, comments.iter_mut().collect()).await?;
-        comments.retain(|it| !it.is_empty());
-        Ok(Response::new(ExportCommentsResponse { comments }))
+        let texts = port
+            .read(move |rows| [rules::comments, drafts::texts].map(|of| of(rows, &company_id, &contact_id)));
+        let mut texts = texts.await?;
+        for list in &mut texts {
+            open_texts(&port, list.iter_mut().collect()).await?;
+            list.retain(|it| !it.is_empty());
+        }
+        let [comments, drafts] = texts;
+        Ok(Response::new(ExportCommentsResponse { comments, drafts }))
     }
 
     async fn raise_appeal(

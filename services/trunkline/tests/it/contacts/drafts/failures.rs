@@ -6,6 +6,7 @@ use super::{
     DraftingCluster, LOOPBACK, MockModel, ROUTE, TOKEN_COUNT, TOKEN_COUNT_MAX, completion, counts,
     own_summary, state,
 };
+use crate::inboxes::provider::Provider;
 use crate::support::cluster::{int, list, text};
 use crate::support::operator::{go_ready, sign_in};
 
@@ -77,5 +78,37 @@ fn a_draft_outlasts_a_failing_provider_and_a_kill_and_is_counted_once_within_the
         .map(|it| (text(it, "failure").trim_start_matches("DRAFT_FAILURE_"), int(it, "draft_count")))
         .collect();
     assert_eq!(failures, [("LIMIT_REACHED", 1), ("REFUSED", 1), ("BAD_ANSWER", 2)]);
+    centre.cluster.stop_and_verify();
+}
+
+#[test]
+fn a_wrong_usage_and_a_conversation_that_breaks_the_server_harm_no_other_draft() {
+    let server = Provider::start(|request, _| {
+        let answer = |usage| {
+            let choice = json!({"message": {"content": r#"{"summary": "A lamp is broken."}"#}});
+            (200, json!({"choices": [choice], "usage": usage}).to_string())
+        };
+        match ["poison", "inflated", "truncated"].map(|it| request.body.contains(it)) {
+            [true, ..] => error(500, "Sorry"),
+            [_, true, _] => answer(json!({"total_tokens": 1_000_000_000_000_i64})),
+            [.., true] => answer(json!({"prompt_tokens": 50, "completion_tokens": 10})),
+            _ => error(504, "Gateway Time-out"),
+        }
+    });
+    let centre = DraftingCluster::start(&server.url, &[]);
+    centre.configure(Some((LOOPBACK, TOKEN_COUNT_MAX)));
+    sign_in(&centre.cluster, "agt_1");
+    go_ready(&centre.cluster, "agt_1");
+    let path = |address, words: &str| own_summary(&centre.chat("alpha", address, words));
+    let poisoned = path("ann", "poison");
+    assert_eq!(state(&centre.request(&poisoned)), "WAITING");
+    server.request(ROUTE, 0);
+
+    assert_eq!(state(&centre.summarise(&path("ben", "inflated"))), "READY");
+    assert!(int(&centre.usage(), "token_count") < 5_000);
+    assert_eq!(state(&centre.summarise(&path("cem", &"truncated ".repeat(300)))), "FAILED REFUSED");
+    assert_eq!(state(&centre.summarise(&path("dee", "slow"))), "FAILED NO_ANSWER");
+    assert!(centre.cluster.logged().contains("the server read only a part"));
+    assert_eq!(state(&centre.request(&poisoned)), "WAITING");
     centre.cluster.stop_and_verify();
 }

@@ -101,7 +101,7 @@ fn a_chat_is_summarised_only_with_consent_and_its_summary_is_sealed_exported_and
     let person = json!({"address": ANN});
     until("the summary in the export", || {
         let exported = cluster.post(&format!("{ALPHA}/personal-data:export"), &person)?.to_string();
-        hold(exported.contains(SECOND_SUMMARY), exported)
+        hold(exported.contains(SECOND_SUMMARY) && exported.contains("model_draft"), exported)
     });
     let (request_count, usage) = (model.requests().len(), centre.usage());
     until("the erasure", || cluster.post(&format!("{ALPHA}/personal-data:erase"), &person));
