@@ -44,8 +44,10 @@ pub const MARKERS: &[(&str, &str)] = &[
     ("quality.CoachingNoteAdded.comment", "marker-coaching"),
     ("quality.DefectChanged.comment", "marker-defect"),
     ("quality.DefectExample.comment", "marker-example"),
+    ("quality.DraftAnswer.quotation", "marker-quotation"),
     ("quality.EvaluationCorrected.comment", "marker-correction"),
     ("quality.EvaluationMark.comment", "marker-mark"),
+    ("quality.SummaryDrafted.summary", "marker-summary"),
 ];
 
 /// The fields whose markers a text has.

@@ -11,6 +11,7 @@ operator:
 companies:
   - id: cmp_alpha
     name: Alpha GmbH
+    drafts: { server: 127.0.0.1, summaries: true, evaluations: true, monthly_tokens: 10000000 }
     service_level_threshold: 20s
     queues:
       - { id: que_calls, name: Calls, recording: always, offer_timeout: 60s, wrap_up: 1s, reoffer_after: 1s }

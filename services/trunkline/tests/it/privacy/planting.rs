@@ -12,7 +12,7 @@ use trunkline_media::sip::message::Method;
 use super::{BEN, DAY_MS, comes_to, nth_fact};
 use crate::inboxes::provider::{Provider, call_webhook};
 use crate::rtp::Rtp;
-use crate::support::cluster::{Cluster, facts, text};
+use crate::support::cluster::{Cluster, facts, list, text};
 use crate::support::operator::{ALPHA, Answer, at_work};
 use crate::support::{hold, until};
 use crate::ua::Ua;
@@ -44,15 +44,21 @@ pub fn plant(data: &Path, dir: &Path) -> (Cluster, Planted) {
     for name in ["token", "app_secret", "verify_token"] {
         std::fs::write(dir.join(format!("inb_whatsapp.{name}")), SECRET).unwrap();
     }
-    let secrets = format!("channels.secret_dir={}", dir.display());
-    let settings =
-        [secrets.as_str(), "channels.allowed_networks=127.0.0.1/32", "media.lookup_networks=127.0.0.1/32"];
-    let cluster =
-        Cluster::start(data, &settings.into_iter().flat_map(|it| ["--set", it]).collect::<Vec<_>>());
     let provider = Provider::start(|request, _| match request.path.as_str() {
         "/crm" => (200, json!({"answer": "marker-answer"}).to_string()),
+        "/model" => (200, completion(&request.body)),
         _ => (200, json!({"messages": [{"id": "wamid.1"}]}).to_string()),
     });
+    let model = format!("quality.llm.url={}/model", provider.url);
+    let secrets = format!("channels.secret_dir={}", dir.display());
+    let settings = [
+        secrets.as_str(),
+        model.as_str(),
+        "channels.allowed_networks=127.0.0.1/32",
+        "media.lookup_networks=127.0.0.1/32",
+    ];
+    let cluster =
+        Cluster::start(data, &settings.into_iter().flat_map(|it| ["--set", it]).collect::<Vec<_>>());
     let runtime = Runtime::new().unwrap();
     let carrier = runtime.block_on(Ua::new(cluster.sip()));
     let today = crate::support::today("UTC");
@@ -72,11 +78,20 @@ pub fn plant(data: &Path, dir: &Path) -> (Cluster, Planted) {
     planter.evaluation(&contact_id);
     planter.whatsapp();
     planter.offline_form();
+    planter.drafts();
     planter.post("/v1/agents/agt_1:signOut", &json!({}));
     planter.contacts_of_programs();
     planter.campaign();
     let planted = planter.planted;
     (cluster, planted)
+}
+
+/// A model that gives a conversation the points that its customer names.
+fn completion(request: &str) -> String {
+    let verdict = if request.contains("marker-quotation 3") { "3" } else { "0" };
+    let tone = json!({"line": 1, "quotation": "marker-quotation", "verdict": verdict});
+    let content = json!({"summary": "marker-summary", "tone": tone}).to_string();
+    json!({"choices": [{"message": {"content": content}}]}).to_string()
 }
 
 struct Planter<'a> {
@@ -194,6 +209,54 @@ impl Planter<'_> {
             json!({"to": ["marker-recipient@example.org"], "bcc": [EMAIL], "html": "<b>marker-html</b>"});
         self.reply(json!({"cc": ["marker-cc@example.org"], "mail": mail}));
         self.planted.addresses.push((EMAIL.to_owned(), 1));
+    }
+
+    /// A customer's chats are evaluated until a draft is shown, because only then is its quotation stored. The last is summarised.
+    fn drafts(&mut self) {
+        let address = "regular@example.org";
+        let chat = |nth: i64| {
+            let points = 3 * (nth % 2);
+            let message = json!({"externalId": format!("m{nth}"), "address": address, "text": format!("marker-quotation {points}")});
+            let posted = self.post(&company("inboxes/inb_app/messages"), &message);
+            let contact_id = text(&posted, "contact_id");
+            self.post(&format!("/v1/contacts/{contact_id}:take"), &json!({"agentId": "agt_1"}));
+            self.close(contact_id);
+            let contact = company(&format!("contacts/{contact_id}"));
+            let assigned = self.post(&format!("{contact}/assignments"), &json!({}));
+            let path = format!("{contact}/assignments/{}", text(&assigned["evaluation"], "evaluation_id"));
+            let assessment = json!({"answers": [{"key": "tone", "pointCount": points}]});
+            // The next message must not join this contact.
+            until("the end of the contact at channels", || {
+                let thread =
+                    self.cluster.get(&company(&format!("threads/{}", text(&posted, "thread_id"))))?;
+                hold(thread["thread"]["state"] == "THREAD_STATE_FINISHED", thread)
+            });
+            (contact, path, json!({"author": "sven", "released": true, "assessment": assessment}))
+        };
+        let ready = |path: &str| {
+            until(path, || {
+                self.cluster
+                    .get(path)
+                    .and_then(|it| hold(it.to_string().contains("STATE_READY"), &it).map(|()| it))
+            })
+        };
+        let mut count = 50;
+        for (_, path, scores) in (0..count).map(chat) {
+            self.post(&format!("{path}:submit"), &scores);
+        }
+        let paths = loop {
+            let (contact, path, _) = chat(count);
+            count += 1;
+            let paths = [format!("{path}/draft"), format!("{contact}/summary")];
+            if !list(&ready(&paths[0]), "answers").is_empty() {
+                break paths;
+            }
+            assert!(count < 100, "no draft is shown");
+        };
+        self.post(&paths[1], &json!({}));
+        ready(&paths[1]);
+        self.planted.addresses.push((address.to_owned(), count));
+        self.planted.paths.extend(paths);
     }
 
     fn send(&self, path: &str, header: (&str, &str), body: &str) {
