@@ -20,6 +20,8 @@ use crate::support::{hold, today, until};
 use crate::ua::Ua;
 
 const COMPANY: &str = "/v1/companies/cmp_alpha";
+/// It does not cover the line. It is applied after the secrets, and shows when the media node has read them.
+const RULE: &str = "  agents_may_call: ['+33']\n";
 const WRONG_CODE: &str = "8642097532";
 
 fn document(trunk: &str) -> String {
@@ -33,10 +35,7 @@ fn document(trunk: &str) -> String {
         languages: [{{ language: es, digits: '1' }}, {{ language: uk, digits: '244' }}]
 "
     );
-    // The rule does not cover the line. It only shows when the media node has this document.
-    let operator = format!(
-        "\noperator:\n  trunks: [{{ id: trk_lingua, address: '{trunk}' }}]\n  agents_may_call: ['+33']\n"
-    );
+    let operator = format!("\noperator:\n  trunks: [{{ id: trk_lingua, address: '{trunk}' }}]\n{RULE}");
     document_with(&[
         ("\noperator:\n", &operator),
         ("    name: Alpha GmbH\n", &line),
@@ -64,13 +63,17 @@ struct Conversation {
 impl Conversation {
     async fn start(dir: &Path, code: &'static str) -> Self {
         let service = InterpretingService::start(&dir.join("asterisk")).await;
-        let cluster = Cluster::with_operator(&dir.join("data"), &["--set", "telemetry.log_filter=debug"]);
-        // Media reads the secrets from the same log as the line, so it has them once it has the line.
+        let cluster = Cluster::start(&dir.join("data"), &["--set", "telemetry.log_filter=debug"]);
+        let last = document(&service.server.sip);
+        cluster.apply_text(dir, &last.replace(RULE, ""));
         for (name, value) in [("account", ACCOUNT), ("code", code)] {
             let (path, body) = (format!("/v1/secrets/itp_lingua.{name}"), json!({"value": value}));
-            assert_eq!(ask(cluster.http(), "PUT", &path, OPERATOR_KEY, Some(&body)), Ok((200, json!({}))));
+            until("the secret", || {
+                ask(cluster.http(), "PUT", &path, OPERATOR_KEY, Some(&body))
+                    .and_then(|it| hold(it.0 == 200, it))
+            });
         }
-        cluster.apply_text(dir, &document(&service.server.sip));
+        cluster.apply_text(dir, &last);
         until("the trunk at the media node", || {
             let listed = cluster.get("/v1/agents/agt_1/callQueues")?;
             hold(!list(&listed, "queue_ids").is_empty(), &listed)
@@ -166,7 +169,7 @@ impl Conversation {
         self.cluster.stop();
         let facts = crate::privacy::readable(&data);
         assert!(facts.contains("itp_lingua.code") && !secrets.iter().any(|it| facts.contains(it)));
-        assert_ne!(files_with(&data, "itp_lingua.code"), "");
+        assert_ne!(files_with(&data, "cmp_alpha"), "");
         assert_eq!(secrets.map(|it| files_with(&data, it)), ["", ""]);
         verify(&data);
     }
@@ -218,7 +221,7 @@ fn asterisk_reads_the_access_codes_and_its_interpreter_is_heard_and_billed() {
 
         let invoice = it.invoice(interpreted_ms);
         let [line] = list(&invoice, "lines") else { panic!("{invoice}") };
-        assert!(text(line, "name").contains("interpreters"), "{line}");
+        assert_eq!(text(line, "name"), "Interpreters");
         assert_eq!((int(line, "billed_ms"), int(line, "item_count")), (interpreted_ms, 1), "{line}");
         it.stop_and_search();
     });
