@@ -10,6 +10,9 @@ const gateway = process.env.TRUNKLINE_HTTP ?? 'http://127.0.0.1:7400';
 /** Packages that every page needs. */
 const FRAMEWORK =
   /node_modules\/(react|react-dom|scheduler|react-intl|intl-messageformat|@formatjs\/.*|@tanstack\/(react-)?(query|router|store|history)(-core)?)\//;
+/** Hooks of these packages that only a few pages use. They load with those pages. */
+const OCCASIONAL =
+  /node_modules\/@tanstack\/.*\/(useQueries|queriesObserver|useInfiniteQuery|infiniteQueryObserver|useBlocker)\.js$/;
 /** What several pages are made of, the first one among them. */
 const SHARED =
   /\/src\/(parts\/(?!Action|Amount|DateRange|DateField|LazyDateField)|charts|report\/(?!changes|scriptText|weeklyHours|contacts\/script|threads|speech|recordings|audio|exportText|holiday|figures\/(intervals|tallyColumns)|billing|contacts\/(caller|contactColumns|outcome))|format\/(?!holiday))|node_modules\/(@tanstack|@internationalized\/date)/;
@@ -92,8 +95,8 @@ export default defineConfig({
           groups: [
             // What most pages share comes in few pieces. Packages have pieces of their own: they change seldom.
             { name: 'api', test: WITH_VISITORS, priority: 3 },
-            { name: 'packages', test: FRAMEWORK, priority: 2 },
-            { name: 'parts', test: SHARED, minShareCount: 3, priority: 1 },
+            { name: 'packages', test: (id) => FRAMEWORK.test(id) && !OCCASIONAL.test(id), priority: 2 },
+            { name: 'parts', test: (id) => SHARED.test(id) && !OCCASIONAL.test(id), minShareCount: 3, priority: 1 },
             { name: 'fields', test: FIELDS, includeDependenciesRecursively: false },
             { name: 'setup', test: SETUP, includeDependenciesRecursively: false },
             { name: 'controls', test: DESK_CONTROLS, includeDependenciesRecursively: false },

@@ -1,1 +1,0 @@
-export{n as EarlierState}from"./Corrections-Ca6FWw5w.js";

@@ -1,0 +1,1 @@
+export{t as DisputeThis}from"./DisputeThis-Dt5vX6M1.js";

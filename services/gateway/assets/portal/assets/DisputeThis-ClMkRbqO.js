@@ -1,1 +1,0 @@
-export{t as DisputeThis}from"./DisputeThis-eXQS4Mg8.js";

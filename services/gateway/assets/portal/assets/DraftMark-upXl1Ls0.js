@@ -1,1 +1,0 @@
-import{gt as e}from"./parts-CtIcAMfU.js";import{V as t}from"./packages-BQr7ryd-.js";var n=t();function r(){return n.jsx(`span`,{className:`draft-mark`,children:e()(`drafts.mark`)})}export{r as t};

@@ -1,1 +1,0 @@
-import{gt as e}from"./parts-CtIcAMfU.js";import{V as t}from"./fields-B7-tY598.js";import{V as n}from"./packages-BQr7ryd-.js";var r=n();function i(){let n=e();return r.jsxs(r.Fragment,{children:[r.jsx(t,{name:`first`,label:n(`roster.firstDay`),isRequired:!0}),r.jsx(t,{name:`last`,label:n(`roster.lastDay`)})]})}export{i as t};

@@ -1,3 +1,0 @@
-import{n as e}from"./rolldown-runtime-Dl_DZoUm.js";import{H as t,V as n}from"./packages-BQr7ryd-.js";import{o as r}from"./json-DXGeVNp_.js";import"./context-22cP420q.js";import{P as i,h as a}from"./fields-B7-tY598.js";var o=e(t(),1),s=n();function c({required:e,...t}){let n=i(t.k),[c,l]=o.useState(null),u=c??r(n.value).join(`
-`),d=t=>{l(t);let r=t.match(/\S(.*\S)?/g)??[];n.set(r.length>0||e?[...r]:void 0)};return s.jsx(a,{...t,bound:n,children:e=>s.jsx(`textarea`,{...e,rows:Math.min(Math.max(u.split(`
-`).length,2),12),value:u,onChange:({target:e})=>d(e.value),onBlur:()=>l(null)})})}export{c as t};

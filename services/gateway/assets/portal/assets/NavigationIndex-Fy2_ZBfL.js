@@ -1,0 +1,1 @@
+export{n as StandaloneIndex}from"./NavigationIndex-F33rq8hm.js";

@@ -1,1 +1,0 @@
-import"./context-22cP420q.js";import{o as e}from"./json-DXGeVNp_.js";import{C as t,k as n,nt as r,tt as i}from"./fields-B7-tY598.js";import{V as a}from"./packages-BQr7ryd-.js";var o=a();function s(){return o.jsx(t,{k:`origins`,wide:!0,placeholder:`https://shop.example`,show:t=>e(t).map(r).join(`, `),read:e=>n(e).map(i)})}export{s as t};

@@ -1,1 +1,0 @@
-export{t as default}from"./ProviderFaults-B7h1m1z-.js";

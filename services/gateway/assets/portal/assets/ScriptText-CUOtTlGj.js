@@ -1,1 +1,0 @@
-import{r as e,t}from"./scriptText-Boncq8G7.js";function n(e,t,n=`…`){return e.replaceAll(/\{\{([^{}]*)\}\}/g,(e,r)=>{let i=r.trim();return i.startsWith(`lead.`)?t.get(i.toLowerCase())||n:t.has(i)?t.get(i)||n:e})}function r({of:r,values:i}){return t(e(r),e=>n(e,i))}export{n,r as t};

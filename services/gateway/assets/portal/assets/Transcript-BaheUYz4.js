@@ -1,1 +1,0 @@
-export{n as Transcript}from"./Transcript-Bd68qEyI.js";

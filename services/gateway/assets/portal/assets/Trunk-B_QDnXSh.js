@@ -1,1 +1,0 @@
-import{o as e,s as t}from"./context-22cP420q.js";import{a as n,r}from"./json-DXGeVNp_.js";import{x as i}from"./fields-B7-tY598.js";import{V as a}from"./packages-BQr7ryd-.js";var o=a();function s({none:a}){let s=r(e().items(`operator`)[0]?.value.trunks);return o.jsx(i,{k:`trunk`,options:[[``,a],...s.map(e=>[n(e.id),t(e)])]})}export{s as t};

@@ -1,1 +1,0 @@
-import{P as e,R as t}from"./packages-BQr7ryd-.js";import{fn as n,pn as r}from"./parts-CtIcAMfU.js";var i=15e3,a=(a,o)=>e({queryKey:[`audioQuality`,a,o],queryFn:({signal:e})=>{let t={fromMs:String(a),toMs:String(o??0)};return r(n.GET(`/v1/audio-quality`,{params:{query:t},signal:e}))},refetchInterval:!o&&i,placeholderData:o?void 0:t});export{a as t};

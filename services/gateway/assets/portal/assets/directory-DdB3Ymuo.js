@@ -1,1 +1,0 @@
-import{F as e}from"./packages-BQr7ryd-.js";import{et as t}from"./parts-CtIcAMfU.js";function n(){return e(t()).data?.notReadyReasons}export{n as t};

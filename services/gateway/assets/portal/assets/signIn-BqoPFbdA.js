@@ -1,1 +1,0 @@
-export{a as signIn}from"./signIn-uCX1QRX7.js";

@@ -1,0 +1,1 @@
+export{a as signIn}from"./signIn-Bu8-Xn-r.js";

@@ -1,1 +1,0 @@
-import{F as e}from"./packages-BQr7ryd-.js";import{r as t}from"./json-DXGeVNp_.js";import{r as n}from"./secrets-CfWecx-W.js";import{_ as r}from"./context-22cP420q.js";function i(i,a,o){let s=e(n).data??[],c=a.flatMap(({value:e,saved:n})=>[e[o],n?.[o]].flatMap(t));return r(i,e=>c.some(t=>t.id===e)||s.some(t=>t.name.startsWith(`${e}.`)))}export{i as t};
