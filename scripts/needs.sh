@@ -90,9 +90,17 @@ has_cargo_deny() {
     command -v micromamba >/dev/null && rm -rf "$place" && micromamba create --quiet --yes --prefix "$place" --channel conda-forge cargo-deny
 }
 
+# Debian 12 has Node.js 18, so its package is of no use.
+need_node() {
+    local version=0
+    ! command -v npm >/dev/null || version=$(node -p 'parseInt(process.versions.node)')
+    ((version >= 26)) || stop "missing: Node.js 26 or newer, with npm; see https://nodejs.org/en/download"
+}
+
 need_buf() {
-    need_command npm nodejs npm
-    [[ -x proto/node_modules/.bin/buf ]] || (cd proto && npm ci --silent) || stop "could not install buf (npm ci in proto/)"
+    need_node
+    cmp -s proto/package-lock.json proto/node_modules/.installed ||
+        (cd proto && npm ci --silent && cp package-lock.json node_modules/.installed) || stop "could not install buf (npm ci in proto/)"
 }
 
 # Fetches what the brokers need now, with words, rather than in the middle of a run.
