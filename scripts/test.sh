@@ -166,7 +166,7 @@ lint_scripts() {
         crates/connectors/tests/peers/ready crates/keys/tests/peers/ready crates/places/tests/peers/ready \
         services/media/tests/peers/ready services/quality/tests/peers/{,llama/}ready examples/voice-bot/tests/ready helm/trunkline/files/*.sh || return
     [[ -d $linters ]] || python3 -m venv "$linters" || return
-    "$linters/bin/pip" install --quiet --disable-pip-version-check --only-binary :all: ruff==0.17.8 mypy==2.5.0 || return
+    "$linters/bin/pip" install --quiet --disable-pip-version-check --only-binary :all: ruff==0.17.9 mypy==2.5.0 || return
     "$linters/bin/ruff" check --no-cache "${python[@]}" || return
     # pjsua2 has no type annotations, and the libraries of the model converters and of the example bot are not installed here.
     "$linters/bin/mypy" --cache-dir /dev/null --strict --ignore-missing-imports --allow-subclassing-any "${python[@]}"
@@ -208,7 +208,7 @@ need_inbox_peers() {
 
 start_peers() {
     need_venv
-    need_command npm nodejs npm
+    need_node
     TRUNKLINE_PEERS=$(crates/exports/tests/peers/ready) || stop "no servers for the tests of deliveries"
     TRUNKLINE_PROVIDER=$(services/gateway/tests/peers/ready) || stop "no identity provider for the tests"
     TRUNKLINE_WEBHOOK_LIBRARY=$(crates/webhooks/tests/peers/ready) || stop "no library for the tests of webhooks"
@@ -275,7 +275,7 @@ run_browser() {
     local part=("$lengths")
     ! runs long || part=()
     need_command chromium chromium
-    need_command npm nodejs npm
+    need_node
     if runs extended || runs long; then need_inbox_peers; fi
     step 'browser' playwright_tests services/gateway/web/check --demo "$(target)/debug/trunkline-loadtest" "${part[@]}"
     runs extended || return 0
@@ -313,13 +313,12 @@ rounds() { "$(target)/debug/trunkline-rounds" run "$@" --dir "$(target)/chaos"; 
 
 # Installed before the first step, so that a missing package does not end the run after hours.
 need_long_chaos() {
-    need_packages faketime iproute2 e2fsprogs nftables
-    need_venv
+    need_packages faketime iproute2 e2fsprogs nftables python3-venv
     TRUNKLINE_PJSUA=$(chaos/rounds/peers/ready) || stop "no pjsua for the round real-phones"
     TRUNKLINE_EARLIER=$(chaos/rounds/peers/release cfe5f6fc) || stop "no earlier release for the round upgrade"
     export TRUNKLINE_PJSUA TRUNKLINE_EARLIER
     need_command chromium chromium
-    need_command npm nodejs npm
+    need_node
     [[ -d services/gateway/web/node_modules ]] || (cd services/gateway/web && npm ci --silent) || stop "no Playwright for the round real-phones"
 }
 

@@ -26,7 +26,7 @@ beside() {
 
 fetch_storage() {
     say "fetching a storage service"
-    python3 -m venv "$tools/storage-python" && "$tools/storage-python/bin/pip" install --quiet --disable-pip-version-check -r "$requirements"
+    python3 -m venv --clear "$tools/storage-python" && "$tools/storage-python/bin/pip" install --quiet --disable-pip-version-check -r "$requirements"
 }
 buckets() { inside "$tools/storage-python/bin/python" deploy/chart/buckets.py "$host" "$storage_port" "$@"; }
 

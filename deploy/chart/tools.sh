@@ -61,6 +61,9 @@ need_promtool() {
 
 fetch_schemas() {
     say "fetching schemas"
+    # An earlier environment is first on the PATH, and would pass its version of Python on to the new one.
+    rm -rf "$tools/python" && hash -r
+    python3 -c 'import sys; sys.exit(sys.version_info < (3, 14))' || stop "missing: Python 3.14 or newer, as python3"
     python3 -m venv "$tools/python" && "$tools/python/bin/pip" install --quiet --disable-pip-version-check -r "$requirements" && touch done
 }
 need_schemas() {
