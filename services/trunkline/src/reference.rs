@@ -178,6 +178,7 @@ fn form(type_name: &str) -> Option<&'static str> {
         type_name.strip_prefix("Option<").and_then(|rest| rest.strip_suffix('>')).unwrap_or(type_name);
     Some(match inner {
         "ExportsConfig"
+        | "LlmConfig"
         | "PlaneConfig"
         | "RecordingsConfig"
         | "SipTlsConfig"
