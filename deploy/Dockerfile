@@ -4,7 +4,7 @@
 #
 # A program that is built already is taken as it is when it lies in deploy/image/given, with the list of its crates:
 # `deploy/image/build` does so; then BUILD may be the same image as BASE.
-ARG BUILD=docker.io/library/rust:1-bookworm
+ARG BUILD=docker.io/library/rust:1.100-bookworm
 ARG BASE=docker.io/library/debian:12-slim
 
 FROM ${BUILD} AS program

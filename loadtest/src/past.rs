@@ -85,7 +85,7 @@ pub fn before(now_ms: i64, seed: u64) -> Result<(String, Vec<PastMonth>), Failur
 /// The Unix time in seconds at `minute` minutes after midnight of a day.
 fn clock(day: Date, zone: &TimeZone, minute: i64) -> Result<i64, Failure> {
     let time = |it: i64| i8::try_from(it).unwrap_or_default();
-    let local = day.at(time(minute / 60), time(minute % 60), 0, 0).to_zoned(zone.clone());
+    let local = day.at(time(minute / 60), time(minute % 60), 0, 0).to_zoned_datetime(zone.clone());
     Ok(local.map_err(Failure::new)?.timestamp().as_second())
 }
 

@@ -2,7 +2,6 @@
 //!
 //! Tonic sees a unary call as bytes in and bytes out, so its code is compiled once and not for each of some 340 RPCs.
 
-use std::convert::Infallible;
 use std::pin::Pin;
 use std::sync::Arc;
 use std::task::{Context, Poll};
@@ -28,7 +27,7 @@ pub mod prelude {
 /// The answer to a call that is under way.
 pub type Answer<'a, T> = Pin<Box<dyn Future<Output = Result<Response<T>, Status>> + Send + 'a>>;
 pub type HttpRequest = http::Request<Body>;
-pub type HttpAnswer = BoxFuture<http::Response<Body>, Infallible>;
+pub type HttpAnswer = BoxFuture<http::Response<Body>, !>;
 
 /// What a client sends its requests through, such as a `Channel`.
 pub trait Transport:
@@ -225,7 +224,7 @@ macro_rules! server {
 
         impl<T: $handler> tonic::codegen::Service<HttpRequest> for $name<T> {
             type Response = tonic::codegen::http::Response<tonic::body::Body>;
-            type Error = std::convert::Infallible;
+            type Error = !;
             type Future = HttpAnswer;
 
             fn poll_ready(

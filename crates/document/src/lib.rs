@@ -113,6 +113,8 @@ fn parse<T: serde::de::DeserializeOwned>(text: &str) -> Result<T, Vec<PlacedProb
     let node_count_max = (text.len() / 5).max(1_000_000);
     let options = serde_saphyr::options! {
         with_snippet: false,
+        // Templates and other programs write numbers in quotes.
+        coerce_quoted_scalars: true,
         duplicate_keys: DuplicateKeyPolicy::Error,
         merge_keys: MergeKeyPolicy::Error,
         budget: serde_saphyr::budget! {

@@ -36,10 +36,15 @@ impl Schedule {
     /// one uses its first occurrence.
     pub fn next_after(&self, after: Timestamp) -> Option<Due> {
         // Yesterday's run may still be ahead: when a zone skips a whole day, its run moves to the next day.
-        let mut date = after.to_zoned(self.zone.clone()).date().yesterday().ok()?;
+        let mut date = after.to_zoned_datetime(self.zone.clone()).date().yesterday().ok()?;
         loop {
             date = self.date_from(date)?;
-            let at = self.zone.to_ambiguous_zoned(date.to_datetime(self.at)).compatible().ok()?.timestamp();
+            let at = self
+                .zone
+                .to_ambiguous_zoned_datetime(date.to_datetime(self.at))
+                .compatible()
+                .ok()?
+                .timestamp();
             if at > after {
                 return Some(Due { at, period: self.period(date)? });
             }
@@ -91,7 +96,11 @@ mod tests {
         let due = expected.iter().map(|_| {
             let due = schedule.next_after(after).unwrap();
             after = due.at;
-            format!("{} about {}", due.at.to_zoned(schedule.zone.clone()).strftime("%F %R%:z"), due.period)
+            format!(
+                "{} about {}",
+                due.at.to_zoned_datetime(schedule.zone.clone()).strftime("%F %R%:z"),
+                due.period
+            )
         });
         assert_eq!(due.collect::<Vec<_>>(), expected);
     }

@@ -10,7 +10,6 @@
 //! The standby folds the logs before it asks for the lease. A restarted process therefore cannot take the lease, under
 //! its old name, from a standby that is ready, and then make all clients wait while it folds.
 
-use std::convert::Infallible;
 use std::error::Error;
 use std::pin::pin;
 use std::time::Duration;
@@ -75,15 +74,15 @@ impl ColdStandby {
     ///
     /// # Errors
     /// Never.
-    pub async fn begin() -> Result<Self, Infallible> {
+    pub async fn begin() -> Result<Self, !> {
         Ok(Self)
     }
 }
 
 impl Standby for ColdStandby {
-    type Error = Infallible;
+    type Error = !;
 
-    fn step(&mut self) -> impl Future<Output = Result<(), Infallible>> + Send {
+    fn step(&mut self) -> impl Future<Output = Result<(), !>> + Send {
         std::future::pending()
     }
 }

@@ -3,7 +3,6 @@
 //! A task folds the log and publishes immutable versions. Each cell moves to the newest one between two of its decisions. The fold
 //! outlasts tenures, so neither a take-over nor a lost lease reads the log again.
 
-use std::convert::Infallible;
 use std::sync::Arc;
 
 use futures::FutureExt as _;
@@ -90,7 +89,7 @@ async fn follow<P: Clone + Default>(
     log: &SharedLog,
     fold: FoldRecord<P>,
     published: &watch::Sender<Published<P>>,
-) -> Result<Infallible, LogError> {
+) -> Result<!, LogError> {
     let take = |state: &mut Arc<P>, record: Option<Delivered<DirectoryFact>>| {
         if let Some(record) = record.filter(|it| !Directory::ignores(&it.outcome)) {
             long_work::run_for(record.outcome.facts.len(), move || fold(Arc::make_mut(state), &record));

@@ -5,7 +5,7 @@
 
 use std::io::{self, Write};
 
-use jiff::Zoned;
+use jiff::ZonedDateTime;
 use sha2::{Digest, Sha256};
 use trunkline_model::csv::{Row, is_formula};
 
@@ -92,8 +92,8 @@ pub struct Item {
     /// The contact or session that it charges for.
     pub contact: String,
     /// Its beginning, in the contract's zone.
-    pub from: Zoned,
-    pub to: Zoned,
+    pub from: ZonedDateTime,
+    pub to: ZonedDateTime,
     /// The caller, as far as the client may see it.
     pub caller: String,
     pub queue: String,
@@ -131,7 +131,7 @@ impl<W: Write> ItemFile<W> {
 
     /// Adds an item.
     pub fn push(&mut self, item: &Item) -> io::Result<()> {
-        let time = |at: &Zoned| at.strftime("%Y-%m-%dT%H:%M:%S%.f%:z").to_string();
+        let time = |at: &ZonedDateTime| at.strftime("%Y-%m-%dT%H:%M:%S%.f%:z").to_string();
         let mut row = Row::default();
         texts(&mut row, [&item.id, &item.line, &item.contact]).plain(time(&item.from)).plain(time(&item.to));
         texts(&mut row, [&item.caller, &item.queue, &item.agent]).plain(item.measured).plain(item.free);

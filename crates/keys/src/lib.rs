@@ -37,7 +37,6 @@ mod tree;
 mod versions;
 
 use std::collections::BTreeMap;
-use std::convert::Infallible;
 use std::ops::RangeInclusive;
 use std::path::PathBuf;
 use std::sync::Arc;
@@ -187,7 +186,7 @@ impl Inner {
         result
     }
 
-    async fn follow(&self, component: &Component) -> Infallible {
+    async fn follow(&self, component: &Component) -> ! {
         let (mut seen, mut failing) = (None, false);
         loop {
             match self.poll(&mut seen).await {

@@ -1,6 +1,5 @@
 //! The client of the transit secrets engine of Vault and OpenBao.
 
-use std::convert::Infallible;
 use std::path::{Path, PathBuf};
 use std::time::Duration;
 
@@ -78,7 +77,7 @@ impl Transit {
 
     /// Renews the token after each third of its life. Failures are not reported: the check of the master key finds a token that has
     /// expired.
-    pub async fn keep_token(&self) -> Infallible {
+    pub async fn keep_token(&self) -> ! {
         loop {
             let pause = match self.renew().await {
                 Ok(Some(life)) => (life / 3).min(RENEW_PAUSE_MAX),

@@ -141,7 +141,7 @@ impl Columns {
 
 /// The beginning of a date, taken as UTC.
 fn midnight(date: jiff::civil::Date) -> i64 {
-    date.to_zoned(jiff::tz::TimeZone::UTC).map_or(0, |it| it.timestamp().as_millisecond())
+    date.to_zoned_datetime(jiff::tz::TimeZone::UTC).map_or(0, |it| it.timestamp().as_millisecond())
 }
 
 #[cfg(test)]

@@ -39,7 +39,9 @@ impl Strategy {
     /// # Errors
     /// When the YAML is invalid; gives the location and the reason.
     pub fn parse(text: &str) -> Result<Self, StrategyError> {
-        let it: Self = serde_saphyr::from_str(text).map_err(|error| StrategyError(error.to_string()))?;
+        let options = serde_saphyr::options! { coerce_quoted_scalars: true };
+        let it: Self = serde_saphyr::from_str_with_options(text, options)
+            .map_err(|error| StrategyError(error.to_string()))?;
         if it.more_agents > AGENTS_MAX {
             return Err(StrategyError(format!("more_agents: expected at most {AGENTS_MAX}")));
         }
@@ -111,6 +113,10 @@ mod tests {
     fn a_strategy_says_what_is_different_and_a_wrong_one_says_where() {
         let strategy = Strategy::parse("head_start_s: 0\npooled: true\nmore_agents: 2\n").unwrap();
         assert_eq!((strategy.head_start_s, strategy.pooled, strategy.more_agents), (Some(0), true, 2));
+        assert_eq!(
+            Strategy::parse("head_start_s: '0'\npooled: 'true'\nmore_agents: '2'\n").unwrap(),
+            strategy
+        );
         assert_eq!(Strategy::parse("{}").unwrap(), Strategy::default());
         for (text, says) in [
             ("head_start: 3", "head_start"),

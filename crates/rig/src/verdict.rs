@@ -72,7 +72,6 @@ impl BenchVerdict {
     }
 
     /// Prints the last line. A bench that has judged no bar fails too.
-    #[must_use]
     pub fn conclude(&self) -> ExitCode {
         let passed = self.bar_count > 0 && self.missed.is_empty();
         let verdict = if passed { "passed" } else { "failed" };

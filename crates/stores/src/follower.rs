@@ -1,6 +1,5 @@
 //! Follows the records about stores in the directory log.
 
-use std::convert::Infallible;
 use std::sync::{Arc, OnceLock};
 use std::time::Duration;
 
@@ -83,7 +82,7 @@ impl Follower {
         }
     }
 
-    async fn follow(&self) -> Result<Infallible, LogError> {
+    async fn follow(&self) -> Result<!, LogError> {
         let (mut named, mut stream) = NamedStores::read_on(&self.log, &self.cluster).await?;
         if named.get(StoreKind::Keys).is_none() && self.contacts_ends.get().is_none() {
             let mut ends = Vec::new();

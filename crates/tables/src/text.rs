@@ -157,7 +157,7 @@ fn decoded(bytes: &[u8], named: Option<&'static Encoding>) -> Result<String, Dec
 
 /// Detects UTF-16 without a byte-order mark: in nearly every pair of bytes one is zero, always on the same side.
 pub fn unmarked_utf16(bytes: &[u8]) -> Option<&'static Encoding> {
-    let pairs = bytes[..bytes.len().min(4_096)].chunks_exact(2);
+    let (pairs, _) = bytes[..bytes.len().min(4_096)].as_chunks::<2>();
     let (mut count, mut first, mut second) = (0, 0, 0);
     for pair in pairs {
         count += 1;

@@ -1,6 +1,6 @@
 //! Fills the placeholders of a prompt's text. Dates and amounts are written out in words, because engines get their grammar wrong.
 
-use jiff::Zoned;
+use jiff::ZonedDateTime;
 use jiff::civil::{Date, Time};
 use trunkline_model::facts::{Placeholder, PromptText, TextPart, ValueFormat};
 use trunkline_model::vocabulary::Currency;
@@ -23,7 +23,7 @@ const CURRENCY_WORDS: [&str; 9] =
 pub fn fill(
     text: &PromptText<'_>,
     language: &str,
-    now: &Zoned,
+    now: &ZonedDateTime,
     value_of: impl Fn(Placeholder<'_>) -> Option<String>,
 ) -> String {
     let (mut filled, mut skipped_len) = (String::new(), 0);
@@ -57,7 +57,7 @@ pub fn fill(
 }
 
 /// An invented value for a preview.
-pub fn example(placeholder: Placeholder<'_>, now: &Zoned) -> String {
+pub fn example(placeholder: Placeholder<'_>, now: &ZonedDateTime) -> String {
     match placeholder.format {
         ValueFormat::Auto | ValueFormat::Text => placeholder.name.replace(['_', '.'], " "),
         ValueFormat::Date | ValueFormat::DayFirstDate | ValueFormat::MonthFirstDate => now.date().to_string(),
@@ -101,7 +101,7 @@ struct Sentence<'a> {
     after: &'a str,
     /// Whether the text goes on with the word for "year", so that a date needs one.
     names_year: bool,
-    now: &'a Zoned,
+    now: &'a ZonedDateTime,
 }
 
 /// A value's words, and what stays of the text around them.
@@ -228,7 +228,7 @@ mod tests {
     use super::*;
 
     fn check(language: &str, cases: &[(&str, &str, &str)]) {
-        let now: Zoned = "2027-01-05T12:00[Europe/Berlin]".parse().unwrap();
+        let now: ZonedDateTime = "2027-01-05T12:00[Europe/Berlin]".parse().unwrap();
         let said = |(text, value, _): &(&str, &str, &str)| {
             fill(&PromptText::parse(text).unwrap(), language, &now, |it| {
                 it.names("x").then(|| (*value).to_owned())

@@ -1,7 +1,7 @@
 //! Reads the value of a placeholder as a date, a time or an amount. The rules are those of imports, but a value that may mean something
 //! else is not read: a caller cannot be asked.
 
-use jiff::Zoned;
+use jiff::ZonedDateTime;
 use jiff::civil::{Date, DateTime, Time};
 use jiff::fmt::temporal::Pieces;
 use trunkline_model::vocabulary::Currency;
@@ -23,7 +23,11 @@ pub(crate) struct Amount {
 }
 
 /// A date, with its time if it has one.
-pub(crate) fn date(value: &str, order: Option<DateOrder>, now: &Zoned) -> Option<(Date, Option<Time>)> {
+pub(crate) fn date(
+    value: &str,
+    order: Option<DateOrder>,
+    now: &ZonedDateTime,
+) -> Option<(Date, Option<Time>)> {
     let value = without_unit(value);
     // Midnight UTC is how programs write a date without a time.
     if let Some(local) = with_offset(value).map(|it| it.0).filter(|it| it.time() == Time::midnight()) {
@@ -53,7 +57,7 @@ pub(crate) fn date(value: &str, order: Option<DateOrder>, now: &Zoned) -> Option
 }
 
 /// A time of day, also that of a date. Besides `14:30`, it reads `14.30`, `1430`, `14` and `2pm`.
-pub(crate) fn time(value: &str, now: &Zoned) -> Option<Time> {
+pub(crate) fn time(value: &str, now: &ZonedDateTime) -> Option<Time> {
     let value = without_unit(value);
     let (clock, half) = value.split_at(value.find(char::is_alphabetic).unwrap_or(value.len()));
     let clock = clock.trim_end();
@@ -124,7 +128,11 @@ fn with_offset(value: &str) -> Option<(DateTime, bool)> {
 }
 
 /// UTC and Unix time are taken to the zone of `now`. Another offset is the customer's own, and stays.
-fn local(value: &str, date_order: Option<DateOrder>, now: &Zoned) -> Option<(Option<Date>, Option<Time>)> {
+fn local(
+    value: &str,
+    date_order: Option<DateOrder>,
+    now: &ZonedDateTime,
+) -> Option<(Option<Date>, Option<Time>)> {
     let both = |it: DateTime| (Some(it.date()), Some(it.time()));
     if let Some((written, false)) = with_offset(value) {
         return Some(both(written));

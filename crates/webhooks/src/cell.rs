@@ -1,7 +1,6 @@
 //! The webhooks of one cell: follows the directory, and keeps one task for each endpoint in force.
 
 use std::collections::{BTreeMap, BTreeSet};
-use std::convert::Infallible;
 use std::sync::Arc;
 use std::time::Duration;
 
@@ -127,10 +126,7 @@ impl CellHost {
         self.file(&format!("checkpoints-{log}-{cell}"))
     }
 
-    pub async fn run(
-        self: Arc<Self>,
-        directory: &SharedDirectory<Endpoints>,
-    ) -> Result<Infallible, TaskError> {
+    pub async fn run(self: Arc<Self>, directory: &SharedDirectory<Endpoints>) -> Result<!, TaskError> {
         let (log, cell) = (&self.context.platform.log, self.cell);
         let file = |log| self.checkpoint_file(log, cell);
         tokio::select! {
@@ -142,10 +138,7 @@ impl CellHost {
         }
     }
 
-    async fn supervise(
-        self: &Arc<Self>,
-        directory: &SharedDirectory<Endpoints>,
-    ) -> Result<Infallible, TaskError> {
+    async fn supervise(self: &Arc<Self>, directory: &SharedDirectory<Endpoints>) -> Result<!, TaskError> {
         let mut directory = directory.reader(&self.context.platform.log).await?;
         // Dropping the set ends the tasks.
         let (mut tasks, mut running) = (JoinSet::new(), BTreeMap::new());

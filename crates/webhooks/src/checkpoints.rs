@@ -1,7 +1,6 @@
 //! Positions in a log by time, so that a new endpoint or a first poll need not read the log from its start.
 
 use std::collections::BTreeMap;
-use std::convert::Infallible;
 
 use tokio::sync::watch;
 use trunkline_model::facts::Delivered;
@@ -52,7 +51,7 @@ impl Checkpoints {
         cell: Cell,
         recoveries: &Recoveries,
         file: StateFile,
-    ) -> Result<Infallible, TaskError> {
+    ) -> Result<!, TaskError> {
         let mut series: Series = file.load().await?.unwrap_or_default();
         let mut reader = loop {
             let marks = series.last().and_then(|(_, marks)| Marks::from_bytes(marks)).unwrap_or_default();

@@ -1,7 +1,6 @@
 //! The task of one endpoint: reads its events, makes the attempts that its outbox has due, and stores both.
 
 use std::collections::BTreeSet;
-use std::convert::Infallible;
 use std::sync::Arc;
 use std::time::Duration;
 
@@ -154,7 +153,7 @@ impl EndpointTask {
         Ok((reader, marks))
     }
 
-    async fn deliver(&mut self, marks_valid: bool) -> Result<Infallible, TaskError> {
+    async fn deliver(&mut self, marks_valid: bool) -> Result<!, TaskError> {
         let (reader, mut marks) = self.open(marks_valid).await?;
         // As a stream, a read goes on where the loop has left it.
         let mut records =

@@ -127,12 +127,7 @@ impl Webhooks {
 
     /// Delivers the events of a cell until the future is dropped. It begins again after a failure, so that webhooks never end the
     /// tenure of their host.
-    pub async fn run(
-        &self,
-        cell: Cell,
-        tenure: Tenure,
-        threads: Arc<dyn ThreadLookup>,
-    ) -> std::convert::Infallible {
+    pub async fn run(&self, cell: Cell, tenure: Tenure, threads: Arc<dyn ThreadLookup>) -> ! {
         loop {
             let Err(error) = Box::pin(self.run_once(cell, &tenure, Arc::clone(&threads))).await;
             tracing::warn!(%cell, error = error_chain(&error), "webhooks begin again");
@@ -145,7 +140,7 @@ impl Webhooks {
         cell: Cell,
         tenure: &Tenure,
         threads: Arc<dyn ThreadLookup>,
-    ) -> Result<std::convert::Infallible, TaskError> {
+    ) -> Result<!, TaskError> {
         // A recovery ends every tenure, so there is no further one during this call.
         let recoveries = Recoveries::read(&self.context.platform.log).await?;
         let host =

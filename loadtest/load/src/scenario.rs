@@ -218,8 +218,9 @@ impl Scenario {
     /// # Errors
     /// The place and the cause of the first mistake.
     pub fn parse(yaml: &str) -> Result<Self, LoadError> {
-        let mut scenario: Self =
-            serde_saphyr::from_str(yaml).map_err(|error| LoadError::Refused(error.to_string()))?;
+        let options = serde_saphyr::options! { coerce_quoted_scalars: true };
+        let mut scenario: Self = serde_saphyr::from_str_with_options(yaml, options)
+            .map_err(|error| LoadError::Refused(error.to_string()))?;
         let number = PhoneNumber::parse(&scenario.number);
         number.map_err(|error| LoadError::Refused(format!("number: {error}")))?;
         scenario.number.retain(|it| it == '+' || it.is_ascii_digit());
@@ -425,6 +426,11 @@ pub(crate) mod tests {
             let error = parse(&rest).unwrap_err().to_string();
             assert!(error.contains(expected), "{rest}: {error}");
         }
+    }
+
+    #[test]
+    fn a_number_may_stand_in_quotes() {
+        assert_eq!(parse("campaign: {duration: 1m, leads: '5'}").unwrap().campaign.unwrap().leads, 5);
     }
 
     #[test]

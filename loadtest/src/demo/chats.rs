@@ -157,7 +157,7 @@ impl Chats {
 async fn converse(api: &Rest, mut rng: Rng) {
     let mut seconds = tokio::time::interval(Duration::from_secs(1));
     seconds.set_missed_tick_behavior(MissedTickBehavior::Delay);
-    for second in 0_u64.. {
+    for second in 0..u64::MAX {
         seconds.tick().await;
         if second < 3 || second.is_multiple_of(CUSTOMER_EVERY_SECS) {
             // Callers of the history, so that customers return and have a timeline.

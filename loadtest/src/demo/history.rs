@@ -142,7 +142,8 @@ impl Weeks {
     /// # Errors
     /// When the day is out of range.
     pub fn until_published(&self) -> Result<std::time::Duration, Failure> {
-        let month_began = self.today.first_of_month().to_zoned(self.zone.clone()).map_err(Failure::new)?;
+        let month_began =
+            self.today.first_of_month().to_zoned_datetime(self.zone.clone()).map_err(Failure::new)?;
         let secs = month_began.timestamp().as_second() + PUBLISHED_AFTER - self.now;
         Ok(std::time::Duration::from_secs(secs.max(0).unsigned_abs()))
     }
@@ -175,7 +176,8 @@ impl Weeks {
     }
 
     fn calls(&self, client: &Client, day: Date, chance: &mut Rng) -> Result<Vec<Call>, Failure> {
-        let opens = day.at(OPENS as i8, 0, 0, 0).to_zoned(self.zone.clone()).map_err(Failure::new)?;
+        let opens =
+            day.at(OPENS as i8, 0, 0, 0).to_zoned_datetime(self.zone.clone()).map_err(Failure::new)?;
         let weekend = day.weekday().to_monday_zero_offset() >= 5;
         let peak = if weekend { client.peak * 2 / 3 } else { client.peak };
         let in_last_month = day.last_of_month() == self.last_month_end;

@@ -10,7 +10,7 @@ use crate::plan::OPERATOR_KEY;
 const AURORA: &str = "/v1/companies/cmp_aurora";
 
 fn today() -> Date {
-    jiff::Timestamp::now().to_zoned(jiff::tz::TimeZone::UTC).date()
+    jiff::Timestamp::now().to_zoned_datetime(jiff::tz::TimeZone::UTC).date()
 }
 
 /// The exam is voluntary, so that every agent that a visitor adds gets Aurora's calls.

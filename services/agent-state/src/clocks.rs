@@ -234,7 +234,7 @@ struct RoundStart {
 
 /// Compares this clock with the other voters' for as long as the replica runs, and reports its health. The replica stands for
 /// election and leads only while its clock agrees.
-pub async fn keep(config: &Config, consensus: &Consensus, component: &Component) -> std::convert::Infallible {
+pub async fn keep(config: &Config, consensus: &Consensus, component: &Component) -> ! {
     let clocks = consensus.clocks();
     let mut asker = PeerPoller::new(consensus);
     let started = Instant::now();

@@ -2,7 +2,6 @@
 //!
 //! Every writer of the cluster needs a lease, so voters that serve nothing keep the whole log as it is.
 
-use std::convert::Infallible;
 use std::time::Duration;
 
 use tokio::sync::watch;
@@ -89,7 +88,7 @@ impl Gate {
     }
 
     /// Compares while this voter follows, so that it serves at once when it is elected.
-    pub async fn check_as_follower(&self, consensus: &Consensus, log: &SharedLog) -> Infallible {
+    pub async fn check_as_follower(&self, consensus: &Consensus, log: &SharedLog) -> ! {
         let follows = || matches!(consensus.standing().leader, Leader::Other { .. });
         loop {
             if self.is_open() || !follows() {

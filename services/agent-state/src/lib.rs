@@ -21,7 +21,6 @@ mod view;
 mod watch;
 
 use std::collections::BTreeMap;
-use std::convert::Infallible;
 use std::net::TcpListener;
 use std::sync::Arc;
 use std::time::Duration;
@@ -239,7 +238,7 @@ async fn form(config: &Config, consensus: &Consensus) -> Result<(), AgentStateEr
 }
 
 /// On shutdown, transfers leadership if this replica leads, and only then stops serving: a transfer costs less than an election.
-async fn leave(consensus: &Consensus, shutdown: &Shutdown, closing: &Shutdown) -> Infallible {
+async fn leave(consensus: &Consensus, shutdown: &Shutdown, closing: &Shutdown) -> ! {
     shutdown.begun().await;
     if let Err(reason) = consensus.leave().await {
         // The transfer fails for the last voter when the whole cluster stops. In any other case the remaining voters elect a

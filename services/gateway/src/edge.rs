@@ -15,7 +15,7 @@ use trunkline_runtime::clock::Clock;
 use crate::api::recording_masking::MASKING;
 
 /// Smaller responses, in bytes, fit one packet uncompressed.
-const PACKED_FROM: u16 = 1_024;
+const PACKED_FROM: u64 = 1_024;
 /// How long a browser caches a CORS preflight.
 const ALLOWED_FOR: Duration = Duration::from_secs(3_600);
 

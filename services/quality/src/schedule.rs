@@ -41,7 +41,7 @@ pub(crate) async fn run(port: Port) {
         if let Some(month) = month.filter(|it| stated.as_ref() != Some(it)) {
             let outcome = Box::pin(state_month(&port, &month)).await;
             // Without a configuration there is nothing to state yet.
-            stated = Some(month).filter(|_| outcome.is_ok() && !companies.is_empty());
+            stated = (outcome.is_ok() && !companies.is_empty()).then_some(month);
             result = result.and(outcome);
         }
         if let (Err(status), false) = (&result, failing) {

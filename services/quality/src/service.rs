@@ -1,6 +1,5 @@
 //! Quality as the host runs it.
 
-use std::convert::Infallible;
 use std::ops::Deref;
 
 use tokio::task::JoinSet;
@@ -74,7 +73,7 @@ impl CellService for Context {
     type State = ();
     type Port = Port;
     type Decision<'a> = Decision<'a>;
-    type Effect = Infallible;
+    type Effect = !;
 
     fn fold(rows: &mut dyn RowsMut, input: &Input) {
         match input {
@@ -96,7 +95,7 @@ impl CellService for Context {
         turn: Turn<'_>,
         records: &mut Records,
         command: impl FnOnce(&mut Self::Decision<'_>),
-    ) -> Vec<Infallible> {
+    ) -> Vec<!> {
         let mut decision = Decision::new(turn.rows, turn.directory, turn.cell, turn.now);
         command(&mut decision);
         records.push(decision.into_facts());

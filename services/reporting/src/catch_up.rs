@@ -186,7 +186,7 @@ impl CatchUp {
         let was_stopped = behind.stopped.remove(&partition);
         if (was_behind || was_stopped) && behind.partitions.is_empty() && behind.stopped.is_empty() {
             let (fact_count, secs) = (behind.fact_count, behind.began.elapsed().as_secs_f64());
-            let cell = Some(partition.1.0).filter(|_| !self.has_several_cells());
+            let cell = (!self.has_several_cells()).then_some(partition.1.0);
             tracing::info!(cell, fact_count, secs, "reports have caught up with the logs");
             self.0.component.ready();
         }

@@ -1,6 +1,5 @@
 //! Workforce as the host runs it, and the way of requests to its owner.
 
-use std::convert::Infallible;
 use std::ops::Deref;
 
 use tonic::Status;
@@ -57,7 +56,7 @@ impl CellService for Workforce {
     type State = ();
     type Port = CellPort<Self>;
     type Decision<'a> = (Turn<'a>, Vec<WorkforceFact>);
-    type Effect = Infallible;
+    type Effect = !;
 
     fn fold(rows: &mut dyn RowsMut, input: &Input) {
         if let Input::Workforce(_, record) = input {
@@ -75,7 +74,7 @@ impl CellService for Workforce {
         turn: Turn<'_>,
         records: &mut Records,
         command: impl FnOnce(&mut Self::Decision<'_>),
-    ) -> Vec<Infallible> {
+    ) -> Vec<!> {
         let mut decision = (turn, Vec::new());
         command(&mut decision);
         let (Turn { rows, cell, now, .. }, facts) = decision;

@@ -223,7 +223,7 @@ pub async fn play(names: &[String], dir: &Path, program: &Path) -> Result<Vec<Ou
         let silence_ms_max = std::mem::take(&mut stage.silence_ms_max);
         let outcome = Outcome { name: round.name, seconds, call_count, silence_ms_max, failed, figures };
         println!("{}", outcome.json());
-        on_kafka = Some(stage).filter(|_| !alone && outcome.failed.is_empty());
+        on_kafka = (!alone && outcome.failed.is_empty()).then_some(stage);
         outcomes.push(outcome);
     }
     Ok(outcomes)

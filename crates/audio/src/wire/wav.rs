@@ -100,13 +100,13 @@ impl Format {
 
     fn decode(self, data: &[u8]) -> Vec<i16> {
         let samples: Vec<i16> = match self.coding {
-            Coding::Pcm16 => data.chunks_exact(2).map(|b| i16::from_le_bytes([b[0], b[1]])).collect(),
+            Coding::Pcm16 => data.as_chunks().0.iter().copied().map(i16::from_le_bytes).collect(),
             Coding::G711(codec) => data.iter().map(|code| codec.decode(*code)).collect(),
         };
         match self.stereo {
             false => at_8_khz(&samples, self.rate),
             true => {
-                let mixed = samples.chunks_exact(2).map(|both| both[0].midpoint(both[1]));
+                let mixed = samples.as_chunks().0.iter().map(|[left, right]| left.midpoint(*right));
                 at_8_khz(&mixed.collect::<Vec<_>>(), self.rate)
             }
         }

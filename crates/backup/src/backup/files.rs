@@ -281,8 +281,8 @@ impl BackupRun {
             let summarised = catalog
                 .summary(name, *shard)
                 .is_some_and(|it| !it.pending && it.fingerprints == fingerprints);
-            let noted = applied_count.or(Some(&0).filter(|_| !changes.whole))
-                == Some(&changes.notes.count(name, *shard));
+            let noted =
+                applied_count.or((!changes.whole).then_some(&0)) == Some(&changes.notes.count(name, *shard));
             let erased =
                 changes.has_new_erasures && changes.erased.as_ref().is_none_or(|it| it.contains(shard));
             selection.has(*shard) && (!summarised || !noted || (erased && applied_count.is_none()))
@@ -309,7 +309,7 @@ impl BackupRun {
                 began_at: self.began_at,
                 from: run.store.map_or(&*backup.place, |it| &*it.place),
                 folder: name.folder(),
-                opener: Some((name, &run.opener)).filter(|_| !giving_up),
+                opener: (!giving_up).then_some((name, &run.opener)),
             };
             let copied = Box::pin(file.copies.copy(&copier, present.into_iter().collect(), |_| true)).await;
             let copied = copied.map_err(|error| Failure::world(format!("a file of {name}: {error}")))?;

@@ -3,7 +3,7 @@
 use std::collections::BTreeMap;
 use std::ops::Range;
 
-use mail_parser::decoders::html::add_html_token;
+use mail_parser::add_html_token;
 
 /// Elements whose content is not text.
 const HIDDEN: [&str; 4] = ["script", "style", "title", "xml"];

@@ -1,6 +1,5 @@
 //! Reads a raw message. Reading never fails: a message that cannot be read becomes its headers and one raw file.
 
-use mail_parser::HeaderValue;
 use sha2::{Digest as _, Sha256};
 
 use super::html;
@@ -256,8 +255,8 @@ fn reported_recipients(message: &Entity<'_>, text: &str, content: &Content) -> V
 }
 
 fn addresses(message: &Entity<'_>, name: &str) -> Vec<MailAddress> {
-    let lists = message.values(name).into_iter().filter_map(HeaderValue::as_address);
-    let parsed = lists.flat_map(|it| it.iter()).filter_map(|it| {
+    let lists = message.values(name).into_iter().filter_map(|it| it.as_address());
+    let parsed = lists.flat_map(|it| it.mailboxes()).filter_map(|it| {
         Some(MailAddress {
             name: one_line(it.name().unwrap_or_default()),
             address: find_address(it.address()?)?,

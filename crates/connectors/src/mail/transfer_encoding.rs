@@ -1,14 +1,14 @@
 //! Undoes what a mail program did to carry bytes and long lines.
 
-use mail_parser::decoders::base64::base64_decode;
+use mail_parser::Encoding;
 
-/// Skips characters outside the alphabet, as RFC 2045 §6.8 asks, and whatever follows the padding.
-pub(super) fn lenient_base64(encoded: &[u8]) -> Vec<u8> {
-    let data = encoded.iter().take_while(|it| **it != b'=');
-    let mut clean: Vec<u8> =
-        data.filter(|it| it.is_ascii_alphanumeric() || b"+/".contains(it)).copied().collect();
-    clean.resize(clean.len().next_multiple_of(4), b'=');
-    base64_decode(&clean).unwrap_or_default()
+/// Skips characters outside the alphabet, as RFC 2045 §6.8 asks. If there are any, what follows the padding is a footer, and is skipped too.
+pub(super) fn base64(encoded: &[u8]) -> Vec<u8> {
+    let (decoded, malformed) = Encoding::Base64.decode_checked(encoded);
+    match encoded.iter().position(|it| *it == b'=') {
+        Some(padding) if malformed => Encoding::Base64.decode(&encoded[..padding]).into_owned(),
+        _ => decoded.into_owned(),
+    }
 }
 
 /// An `=` that begins no valid escape stays, as RFC 2045 §6.7 suggests.

@@ -19,7 +19,7 @@ pub fn decode(bytes: &[u8]) -> Result<String, PlacedProblem> {
         _ => None,
     };
     if let Some((bytes, unit)) = utf16 {
-        let units: Vec<u16> = bytes.chunks_exact(2).map(|pair| unit([pair[0], pair[1]])).collect();
+        let units: Vec<u16> = bytes.as_chunks().0.iter().copied().map(unit).collect();
         return String::from_utf16(&units).map_err(|_| refuse(0, "the file is not text: save it as UTF-8"));
     }
     let bytes = bytes.strip_prefix(b"\xef\xbb\xbf").unwrap_or(bytes);

@@ -56,7 +56,7 @@ pub(super) fn append(
         }
         Value::Time(unix_ms) => {
             let format = if spreadsheet { "%Y-%m-%d %H:%M:%S" } else { "%Y-%m-%dT%H:%M:%S%.3f%:z" };
-            let at = instant(*unix_ms)?.to_zoned(zone.clone());
+            let at = instant(*unix_ms)?.to_zoned_datetime(zone.clone());
             write!(out, "{}", at.strftime(format)).map_err(|error| error.to_string())?;
         }
         Value::Duration(ms) if spreadsheet => duration(out, *ms),

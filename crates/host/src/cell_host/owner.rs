@@ -2,7 +2,6 @@
 //! performs the effects and replies. So a request never reads what a crash could take back.
 
 use std::collections::VecDeque;
-use std::convert::Infallible;
 use std::sync::Arc;
 
 use tokio::sync::mpsc;
@@ -41,7 +40,7 @@ pub(super) async fn own<S: CellService>(
     cell: Cell,
     grant: Grant,
     mut follower: Follower,
-) -> Result<Infallible, CellError> {
+) -> Result<!, CellError> {
     let (service, epoch) = (Arc::clone(cells.context()), grant.epoch);
     let lane = Lane::open(&service.platform.log, S::SPEC.writes, cell, epoch, &mut follower).await?;
     let (commands, waiting) = mpsc::channel(S::SPEC.waiting_count_max);
@@ -97,7 +96,7 @@ impl<S: CellService> Owner<S> {
         Ok(())
     }
 
-    async fn serve(&mut self, mut waiting: mpsc::Receiver<Command<S>>) -> Result<Infallible, CellError> {
+    async fn serve(&mut self, mut waiting: mpsc::Receiver<Command<S>>) -> Result<!, CellError> {
         let (clock, mut commands) = (self.service.platform.clock.clone(), Vec::new());
         let stores = self.service.platform.stores.clone();
         loop {

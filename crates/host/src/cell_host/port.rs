@@ -207,7 +207,7 @@ impl<S: CellService> CellPort<S> {
         &self,
         command: impl FnOnce(&mut S::Decision<'_>) -> T + Send + 'static,
     ) -> Result<T, RequestError> {
-        let Ok(result) = self.try_run(move |it| Ok::<T, std::convert::Infallible>(command(it))).await?;
+        let Ok(result) = self.try_run(move |it| Ok::<T, !>(command(it))).await?;
         Ok(result)
     }
 

@@ -7,7 +7,6 @@
 //! ```
 //! The old database answers during a rebuild. A copy only makes a start fast: without one, the service folds the logs.
 
-use std::convert::Infallible;
 use std::error::Error;
 use std::path::{Path, PathBuf};
 use std::sync::Arc;
@@ -147,7 +146,7 @@ impl DatabaseHost {
             let lease = OwnerSpec { resource, address: String::new(), ttl: COPY_LEASE_TTL };
             let store = Arc::clone(&store);
             shutdown.clone().spawn("copies", async move {
-                let tenure = |_, _| store.copy_when_due().map(Err::<(), Infallible>);
+                let tenure = |_, _| store.copy_when_due().map(Err::<(), !>);
                 hold(&platform, &lease, &shutdown, |_| {}, ColdStandby::begin, tenure).await;
             });
         }
@@ -195,7 +194,7 @@ impl<T: DatabaseService> HostedDatabase<T> {
         Ok(output)
     }
 
-    async fn watch_download(&self) -> Infallible {
+    async fn watch_download(&self) -> ! {
         if let Some(download) = &self.download {
             download.damaged().await;
             self.service.file().rebuild().request();
@@ -254,7 +253,7 @@ impl<T: DatabaseService> HostedDatabase<T> {
         }
     }
 
-    async fn checkpoints(&self) -> Infallible {
+    async fn checkpoints(&self) -> ! {
         let (service, name, mut failing) = (&self.service, T::Schema::NAME, false);
         loop {
             if !failing {
@@ -305,8 +304,8 @@ impl<T: DatabaseService> HostedDatabase<T> {
     }
 
     /// Copies the database to the archive after enough new records. The caller holds a lease.
-    pub async fn copy_when_due(&self) -> Infallible {
-        let Some(snapshots) = self.log.snapshots() else { return std::future::pending().await };
+    pub async fn copy_when_due(&self) -> ! {
+        let Some(snapshots) = self.log.snapshots() else { std::future::pending::<!>().await };
         let (name, check_every) = (self.copy_name(), COPY_CHECK_EVERY.min(self.spec.checkpoint_every * 5));
         let (mut copies, mut pause) = (FileCopies::new(snapshots, &name), Duration::ZERO);
         loop {

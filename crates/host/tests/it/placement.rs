@@ -1,7 +1,6 @@
 //! Processes share the cells of a service evenly, also when one comes or goes and when cells are added.
 
 use std::collections::{BTreeMap, BTreeSet};
-use std::convert::Infallible;
 use std::sync::Arc;
 use std::time::Duration;
 
@@ -43,7 +42,7 @@ fn start(platform: &Platform, name: &'static str, tenures: &Tenures) -> Shutdown
                 let listed = Listed(tenures.clone(), (name, cell));
                 async move {
                     let _listed = listed;
-                    std::future::pending::<Result<(), Infallible>>().await
+                    std::future::pending::<Result<(), !>>().await
                 }
             };
             while placement.assigned(cell, || {}).await {

@@ -31,7 +31,7 @@ fn the_lines_add_up_and_text_stays_text() {
 fn the_file_of_items_has_the_digest_of_its_bytes() {
     let zone = TimeZone::fixed(offset(1));
     let at = |minute, second| {
-        date(2026, 12, 18).at(14, minute, second, 700_000_000).to_zoned(zone.clone()).unwrap()
+        date(2026, 12, 18).at(14, minute, second, 700_000_000).to_zoned_datetime(zone.clone()).unwrap()
     };
     let item = Item {
         id: "itm_1".to_owned(),

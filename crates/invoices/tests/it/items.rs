@@ -32,7 +32,7 @@ fn items(document: &Document, line: &Line) -> Vec<Item> {
     let (steps, cost) = (steps.round() as i64, cost.round() as i64);
     let period = line.period.unwrap_or(document.period);
     let zone = TimeZone::fixed(offset(1));
-    let first = period.first.at(8, 0, 0, 0).to_zoned(zone).unwrap();
+    let first = period.first.at(8, 0, 0, 0).to_zoned_datetime(zone).unwrap();
     let days = (period.last - period.first).get_days() + 1;
     let shares = shares(steps, i64::try_from(line.item_count).unwrap());
     let item = |(index, share): (usize, i64)| {
@@ -70,7 +70,7 @@ fn items(document: &Document, line: &Line) -> Vec<Item> {
 fn shares(total: i64, count: i64) -> Vec<i64> {
     let mut shares: Vec<i64> =
         (0..count).map(|index| total / count + i64::from(index < total % count)).collect();
-    for (index, pair) in shares.chunks_exact_mut(2).enumerate() {
+    for (index, pair) in shares.as_chunks_mut::<2>().0.iter_mut().enumerate() {
         let difference = i64::try_from(index).unwrap() * 7_919 % (pair[1] / 2 + 1);
         pair[0] += difference;
         pair[1] -= difference;

@@ -4,7 +4,6 @@
 //! point can be a minute old without a piece for every minute.
 
 use std::collections::BTreeMap;
-use std::convert::Infallible;
 use std::time::{Duration, Instant};
 
 use bytes::Bytes;
@@ -84,7 +83,7 @@ impl Archiver {
     ///
     /// # Errors
     /// Never.
-    pub async fn run(&self, recovery_point: Duration, say: impl Fn(&[LogError])) -> Result<(), Infallible> {
+    pub async fn run(&self, recovery_point: Duration, say: impl Fn(&[LogError])) -> Result<(), !> {
         *self.known.lock() = ArchiveProgress::default();
         let (pause, mut next_round) = (round_pause(self.kept), Instant::now());
         loop {

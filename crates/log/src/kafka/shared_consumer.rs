@@ -4,7 +4,6 @@
 //! subscriptions after an error. Such a reader goes on with a consumer of its own, which also finds out whether the error concerns it.
 
 use std::collections::{BTreeMap, HashMap};
-use std::convert::Infallible;
 use std::sync::Arc;
 use std::time::Duration;
 
@@ -159,7 +158,7 @@ impl SharedConsumer {
         }
     }
 
-    async fn deliver(&mut self) -> Infallible {
+    async fn deliver(&mut self) -> ! {
         loop {
             let read = match (&mut self.current, &mut self.former) {
                 (None, _) => std::future::pending().await,

@@ -242,7 +242,7 @@ async fn the_child_spools_until_it_is_killed() {
     let writer = begin(&log, &spool, epoch).await.unwrap();
     log.set(FlakyMode::Stalled);
     let mut out = std::io::stdout();
-    for n in 0_u64.. {
+    for n in 0..u64::MAX {
         writer.append(&note(epoch, &n.to_string())).await.unwrap();
         writeln!(out, "\nacknowledged {n}").unwrap();
     }

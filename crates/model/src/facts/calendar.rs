@@ -46,7 +46,7 @@ pub fn day_start(text: &str, zone: &str) -> Result<Timestamp, CalendarError> {
         return Ok(Timestamp(instant.as_millisecond()));
     }
     let zoned = parse_date(text)?
-        .to_zoned(time_zone(zone)?)
+        .to_zoned_datetime(time_zone(zone)?)
         .map_err(|_| CalendarError::Date(text.chars().take(40).collect()))?;
     Ok(Timestamp(zoned.timestamp().as_millisecond()))
 }
@@ -72,7 +72,7 @@ impl Calendar {
         let zone = time_zone(&self.time_zone)?;
         let instant = jiff::Timestamp::from_millisecond(at.0)
             .map_err(|_| CalendarError::Date(format!("{} ms", at.0)))?;
-        let local = instant.to_zoned(zone).datetime();
+        let local = instant.to_zoned_datetime(zone).datetime();
         let today = |day: &str| parse_date(day) == Ok(local.date());
         if self.closed_on(local.date()) {
             return Ok(false);

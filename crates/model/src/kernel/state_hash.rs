@@ -68,8 +68,8 @@ pub struct SetHash([u64; 4]);
 impl SetHash {
     fn lanes(state: &StateHash) -> [u64; 4] {
         let mut lanes = [0; 4];
-        for (lane, bytes) in lanes.iter_mut().zip(state.0.chunks_exact(8)) {
-            *lane = bytes.iter().fold(0, |number, byte| (number << 8) | u64::from(*byte));
+        for (lane, bytes) in lanes.iter_mut().zip(state.0.as_chunks().0) {
+            *lane = u64::from_be_bytes(*bytes);
         }
         lanes
     }

@@ -29,7 +29,7 @@ impl Month {
     pub fn of(at: Timestamp, zone: &str) -> Option<Self> {
         let zone = TimeZone::get(zone).ok()?;
         let instant = jiff::Timestamp::from_millisecond(at.0).ok()?;
-        Some(Self { first_day: instant.to_zoned(zone).date().first_of_month() })
+        Some(Self { first_day: instant.to_zoned_datetime(zone).date().first_of_month() })
     }
 
     /// The first and the last month of its quarter.
@@ -58,7 +58,7 @@ impl Month {
         let zone = TimeZone::get(zone).ok()?;
         let next = self.first_day.last_of_month().tomorrow().ok()?;
         let start = |day: Date| {
-            let midnight = day.to_zoned(zone.clone()).ok()?;
+            let midnight = day.to_zoned_datetime(zone.clone()).ok()?;
             Some(Timestamp(midnight.timestamp().as_millisecond()))
         };
         Some((start(self.first_day)?, start(next)?))

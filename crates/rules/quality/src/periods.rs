@@ -65,7 +65,7 @@ fn zone(directory: &Directory, now: Timestamp) -> &str {
 /// The Monday's midnight at or before an instant.
 pub(crate) fn week_start(directory: &Directory, now: Timestamp, at: Timestamp) -> Option<Timestamp> {
     let zone = time_zone(zone(directory, now)).ok()?;
-    let day = jiff::Timestamp::from_millisecond(at.0).ok()?.to_zoned(zone.clone()).date();
+    let day = jiff::Timestamp::from_millisecond(at.0).ok()?.to_zoned_datetime(zone.clone()).date();
     let monday = day.checked_sub(i64::from(day.weekday().to_monday_zero_offset()).days()).ok()?;
-    Some(Timestamp(monday.to_zoned(zone).ok()?.timestamp().as_millisecond()))
+    Some(Timestamp(monday.to_zoned_datetime(zone).ok()?.timestamp().as_millisecond()))
 }

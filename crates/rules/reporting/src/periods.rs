@@ -286,7 +286,7 @@ fn time_zone(name: &str) -> Result<TimeZone, PeriodError> {
 
 /// The first instant of a local day, also where the clocks skip midnight.
 fn midnight(day: Date, zone: &TimeZone) -> Result<Timestamp, PeriodError> {
-    let begin = day.to_zoned(zone.clone()).map_err(|_| PeriodError::Text(day.to_string()))?;
+    let begin = day.to_zoned_datetime(zone.clone()).map_err(|_| PeriodError::Text(day.to_string()))?;
     Ok(Timestamp(begin.timestamp().as_millisecond()))
 }
 

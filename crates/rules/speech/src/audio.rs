@@ -53,11 +53,11 @@ impl<'a> Audio<'a> {
 
     /// Where a party speaks. Music and other loud sounds count as speech.
     pub fn speech(&self, speaker: Speaker) -> Vec<Span> {
-        let level = |frame: &[u8]| {
+        let level = |frame: &[u8; 2 * FRAME_MS * SAMPLES_PER_MS]| {
             let energy: i64 = samples(frame, speaker).map(|it| i64::from(it).pow(2)).sum();
             (energy / (FRAME_MS * SAMPLES_PER_MS) as i64).isqrt()
         };
-        let levels: Vec<i64> = self.0.chunks_exact(2 * FRAME_MS * SAMPLES_PER_MS).map(level).collect();
+        let levels: Vec<i64> = self.0.as_chunks().0.iter().map(level).collect();
         let floors: Vec<i64> =
             levels.chunks(BLOCK_FRAME_COUNT).map(|it| it.iter().copied().min().unwrap_or(0)).collect();
         let loud = levels.iter().enumerate().filter(|(frame, level)| {

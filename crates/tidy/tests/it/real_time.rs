@@ -20,7 +20,7 @@ const TODAY: &[&str] = &[
     "SystemTime::now()",
     "UNIX_EPOCH.elapsed()",
     "Timestamp::now()",
-    "Zoned::now()",
+    "ZonedDateTime::now()",
     "Date.now()",
     "new Date()",
 ];

@@ -9,7 +9,6 @@
 //! This module has no influence on the result. openraft decides it: its voters respect the lease of a leader that they have heard
 //! from, and refuse a candidate that has less of the log.
 
-use std::convert::Infallible;
 use std::hash::{BuildHasher, RandomState};
 use std::sync::Arc;
 use std::sync::atomic::Ordering;
@@ -83,7 +82,7 @@ impl Timing {
 impl Consensus {
     /// Runs elections and heartbeats for as long as the replica runs. A replica whose clock is wrong does not stand for
     /// election. If it leads, it stops its heartbeats, and the others time out as if it had died.
-    pub async fn campaign(&self) -> Infallible {
+    pub async fn campaign(&self) -> ! {
         tokio::select! {
             // `stand` runs first, because it decides whether heartbeats may be sent.
             biased;
@@ -94,7 +93,7 @@ impl Consensus {
 
     /// Sends heartbeats while this replica leads and is allowed to. openraft's own heartbeats time out after one heartbeat
     /// interval, which is too short for a busy two-core machine.
-    async fn beat(&self) -> Infallible {
+    async fn beat(&self) -> ! {
         let mut beats = tokio::time::interval(self.timing.beat_every);
         beats.set_missed_tick_behavior(MissedTickBehavior::Delay);
         loop {
@@ -103,12 +102,12 @@ impl Consensus {
             if leads && self.speaks.load(Ordering::Relaxed) && self.raft.trigger().heartbeat().await.is_err()
             {
                 // Raft has stopped; other tasks detect that.
-                return std::future::pending().await;
+                std::future::pending::<!>().await;
             }
         }
     }
 
-    async fn stand(&self) -> Infallible {
+    async fn stand(&self) -> ! {
         let mut asker = PeerPoller::new(self);
         loop {
             let permitted = self.clocks.trust().permits().is_ok();
@@ -142,7 +141,7 @@ impl Consensus {
                 tracing::info!(silent_ms = self.pulse.silent().as_millis(), "stands for election");
                 if self.raft.trigger().elect(false).await.is_err() {
                     // Raft has stopped; other tasks detect that.
-                    return std::future::pending().await;
+                    std::future::pending::<!>().await;
                 }
             }
             self.outcome().await;

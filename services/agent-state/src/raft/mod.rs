@@ -59,6 +59,8 @@ pub enum ConsensusError {
     Config(#[from] openraft::ConfigError),
     #[error("raft replica failed")]
     Fatal(#[from] openraft::error::Fatal<TypeConfig>),
+    #[error("could not start the raft replica")]
+    Start(#[from] openraft::error::RaftError<TypeConfig, openraft::ConfigError>),
     #[error("could not form the cluster: {0}")]
     Form(String),
 }
@@ -170,7 +172,7 @@ impl Consensus {
             // What is in the log goes to the followers at once, while it is being made durable here.
             broadcast_submitted_on_append: Some(true),
             // The same back-off as in openraft 0.9, so that a returning voter is not kept waiting.
-            backoff: "200ms 200ms 200ms".to_owned(),
+            backoff: Some("200ms 200ms 200ms".to_owned()),
             ..openraft::Config::default()
         };
         let raft_config = Arc::new(raft_config.validate()?);

@@ -14,10 +14,7 @@ use futures::future::BoxFuture;
 use futures::stream::BoxStream;
 use openraft::error::{NetworkError, RPCError, ReplicationClosed, StreamingError, Unreachable};
 use openraft::network::{RPCOption, RaftNetworkFactory, RaftNetworkV2, stream_append_sequential};
-use openraft::raft::{
-    AppendEntriesRequest, AppendEntriesResponse, SnapshotResponse, StreamAppendResult, VoteRequest,
-    VoteResponse,
-};
+use openraft::raft::{AppendEntriesRequest, AppendResult, SnapshotResponse, VoteRequest, VoteResponse};
 use openraft::{BasicNode, OptionalSend};
 use parking_lot::Mutex;
 use serde::de::DeserializeOwned;
@@ -30,7 +27,7 @@ use trunkline_runtime::grpc;
 use trunkline_runtime::tls::Identity;
 
 use super::commits;
-use super::message::{self, Chunk};
+use super::message::{self, AppendAnswer, Chunk};
 use super::replication::ReplicationStream;
 use crate::store::raft_types::{Snapshot, SnapshotData, SnapshotMeta, TypeConfig, Vote};
 
@@ -48,7 +45,7 @@ const PROBE_EVERY: Duration = Duration::from_millis(200);
 /// How long a voter may be silent before that is logged. A late message or a quick restart is not worth a line.
 const SILENT_AFTER: Duration = Duration::from_secs(2);
 
-type Appended = Result<StreamAppendResult<TypeConfig>, RPCError<TypeConfig>>;
+type Appended = Result<AppendResult<TypeConfig>, RPCError<TypeConfig>>;
 
 pub struct Peers {
     pub cluster: String,
@@ -173,11 +170,8 @@ fn timed<T>(message: T, option: &RPCOption) -> Request<T> {
 impl RaftNetworkV2<TypeConfig> for Peer {
     type SnapshotData = SnapshotData;
 
-    async fn append_entries(
-        &mut self,
-        rpc: AppendEntriesRequest<TypeConfig>,
-        option: RPCOption,
-    ) -> Result<AppendEntriesResponse<TypeConfig>, RPCError<TypeConfig>> {
+    async fn append_entries(&mut self, rpc: AppendEntriesRequest<TypeConfig>, option: RPCOption) -> Appended {
+        let (previous, last) = (rpc.prev_log_id, rpc.last_log_id());
         let message = api::AppendStreamRequest {
             cluster: self.cluster.clone(),
             source_node_id: self.source,
@@ -189,7 +183,10 @@ impl RaftNetworkV2<TypeConfig> for Peer {
         let answered = self.line.ask(message, time_max).await;
         let payload =
             self.answer(waits, answered.map(Response::new), |it| (it.node_id, it.payload.into()))?;
-        self.result(&payload)
+        self.result::<AppendAnswer>(&payload)?.result(previous, last).ok_or_else(|| {
+            let reason = format!("replica {} answered with a conflict before the first entry", self.target);
+            RPCError::Unreachable(Unreachable::from_string(reason))
+        })
     }
 
     fn stream_append<'s, S>(
@@ -212,7 +209,7 @@ impl RaftNetworkV2<TypeConfig> for Peer {
             cluster: self.cluster.clone(),
             source_node_id: self.source,
             target_node_id: self.target,
-            payload: crate::store::raft_types::to_json(&rpc).into(),
+            payload: message::vote(&rpc).into(),
         };
         let waits = self.reach.ask(&self.address);
         let answered = self.client.vote(timed(message, &option)).await;

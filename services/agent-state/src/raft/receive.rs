@@ -1,6 +1,6 @@
 //! Receives a snapshot in parts, assembles it and passes it to openraft.
 //!
-//! openraft 0.10.0-alpha.37 forgets the entries that a snapshot covers as soon as it hears of the snapshot. It stops
+//! openraft 0.10.2 forgets the entries that a snapshot covers as soon as it hears of the snapshot. It stops
 //! for good if it must apply one of them before the snapshot is installed (`run_save_committed_and_apply`, its issue
 //! #2116). This needs an installation that waits in openraft's queue, behind another one, or behind the disk while the
 //! vote for a new leader becomes durable. Snapshots are therefore installed one after the other, and only once that

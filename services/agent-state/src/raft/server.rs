@@ -2,13 +2,14 @@
 
 use futures::StreamExt;
 use futures::stream::{BoxStream, unfold};
-use openraft::raft::AppendEntriesResponse;
+use openraft::async_runtime::watch::WatchReceiver;
 use tonic::{Request, Response, Status, Streaming};
 use trunkline_agent_state_api::v1 as api;
 use trunkline_agent_state_api::v1::raft_service_server::{RaftService, RaftServiceServer};
 use trunkline_runtime::grpc::{RejectionKind, status_of};
 use trunkline_runtime::shutdown::Shutdown;
 
+use super::message::AppendAnswer;
 use super::network::MESSAGE_BYTES_MAX;
 use super::{Consensus, Member, message};
 use crate::store::raft_types::to_json;
@@ -42,8 +43,8 @@ fn meant_for(consensus: &Consensus, cluster: &str, target: u64) -> Result<(), St
 
 async fn append(consensus: &Consensus, payload: &[u8]) -> Result<Vec<u8>, Status> {
     let rpc = message::read_append(payload).map_err(|error| malformed(&error))?;
-    let answer = consensus.raft.append_entries(rpc).await;
-    if matches!(&answer, Ok(answer) if !matches!(answer, AppendEntriesResponse::HigherVote(_))) {
+    let answer = consensus.raft.append_entries(rpc).await.map(|it| AppendAnswer::of(&it));
+    if matches!(answer, Ok(AppendAnswer::Success | AppendAnswer::Conflict)) {
         consensus.pulse.beat();
     }
     Ok(to_json(&answer))
@@ -109,7 +110,8 @@ impl RaftService for Server {
     async fn vote(&self, request: Request<api::VoteRequest>) -> Result<Response<api::VoteResponse>, Status> {
         let request = request.into_inner();
         self.meant_for_us(&request.cluster, request.target_node_id)?;
-        let rpc = serde_json::from_slice(&request.payload).map_err(|error| malformed(&error))?;
+        let own = self.consensus.raft.metrics().borrow_watched().vote;
+        let rpc = message::read_vote(&request.payload, own).map_err(|error| malformed(&error))?;
         let answer = self.consensus.raft.vote(rpc).await;
         if matches!(&answer, Ok(answer) if answer.vote_granted) {
             self.consensus.pulse.beat();

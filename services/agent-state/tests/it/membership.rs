@@ -105,7 +105,7 @@ impl Load {
         let noted = granted.clone();
         let task = tokio::spawn(async move {
             let mut last = Instant::now();
-            for number in 0.. {
+            for number in 0..i32::MAX {
                 let resource = format!("media/nod_load{number}");
                 client.acquire_lease(acquire(&resource, &format!("nod_load{number}"))).await.unwrap();
                 noted.lock().add(resource, last.elapsed());

@@ -272,7 +272,7 @@ pub(super) async fn file(
                 media_type: "message/rfc822".to_owned(),
                 byte_count: 0,
             };
-            (RAW_PART.to_owned(), Some(info).filter(|_| content.original_stored))
+            (RAW_PART.to_owned(), content.original_stored.then_some(info))
         }
     };
     let info = info.ok_or(Rejection::UnknownMessage)?;

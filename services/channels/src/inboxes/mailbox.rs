@@ -116,7 +116,7 @@ impl<'a> MailboxReader<'a> {
         }
     }
 
-    async fn follow(&mut self) -> Result<std::convert::Infallible, ProviderError> {
+    async fn follow(&mut self) -> Result<!, ProviderError> {
         let login = self.credentials.login().await?;
         let mut session = ImapSession::open(&self.task.dialer, &self.mailbox.imap_url, &login).await?;
         let mut position = Box::pin(self.resume(&mut session)).await?;

@@ -1,7 +1,6 @@
 //! An account at an SMS centre, which several inboxes may share. The task of one holds the bind, and stores the SMS of all.
 
 use std::collections::{BTreeMap, BTreeSet};
-use std::convert::Infallible;
 use std::sync::{Arc, Weak};
 use std::time::Duration;
 
@@ -146,7 +145,7 @@ impl SmsCentre {
         settings: &SmsInbox,
         bind: &Bind,
         failure_count: &mut u32,
-    ) -> Result<Infallible, ProviderError> {
+    ) -> Result<!, ProviderError> {
         let password = self.password(task, *failure_count).await?;
         let SmsInbox { url, account, system_type, .. } = settings;
         let account = SmppAccount { url, system_id: account, password: &password, system_type };
@@ -173,7 +172,7 @@ impl SmsCentre {
         &self,
         task: &InboxTask,
         mut deliveries: mpsc::Receiver<SmppDelivery>,
-    ) -> Result<Infallible, ProviderError> {
+    ) -> Result<!, ProviderError> {
         let (mut receipts, mut ticks) = (JoinSet::new(), tokio::time::interval(TICK));
         let mut adopted = BTreeSet::new();
         ticks.set_missed_tick_behavior(tokio::time::MissedTickBehavior::Delay);

@@ -1,6 +1,5 @@
 //! A Telegram inbox: long polling or a webhook, and its replies.
 
-use std::convert::Infallible;
 use std::time::Duration;
 
 use tonic::Status;
@@ -59,7 +58,7 @@ impl Telegram<'_> {
         Ok(TelegramBot::new(&self.task.dialer, &self.settings.api_url, &self.task.secret("token").await?))
     }
 
-    async fn receive(&self, failure_count: &mut u32) -> Result<Infallible, ProviderError> {
+    async fn receive(&self, failure_count: &mut u32) -> Result<!, ProviderError> {
         let (webhook_url, mut offset) = (&self.settings.webhook_url, None);
         let mut bot = self.bot().await?;
         bot.set_webhook(webhook_url).await?;

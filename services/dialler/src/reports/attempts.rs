@@ -305,7 +305,8 @@ fn bounds(period: &str, zone: &TimeZone) -> Option<(Timestamp, Timestamp)> {
         7 => format!("{text}-01").parse().ok().map(|first: Date| (first, first.last_of_month())),
         _ => text.parse().ok().map(|day: Date| (day, day)),
     };
-    let start = |date: Date| Some(Timestamp(date.to_zoned(zone.clone()).ok()?.timestamp().as_millisecond()));
+    let start =
+        |date: Date| Some(Timestamp(date.to_zoned_datetime(zone.clone()).ok()?.timestamp().as_millisecond()));
     let (first, last) = period.split_once("..").unwrap_or((period, period));
     let (from, to) = (start(days(first)?.0)?, start(days(last)?.1.tomorrow().ok()?)?);
     (from < to && to.since(from) <= PERIOD_MAX).then_some((from, to))

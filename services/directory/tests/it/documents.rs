@@ -96,6 +96,13 @@ fn what_a_company_may_take_is_kept() {
 }
 
 #[test]
+fn a_number_may_stand_in_quotes() {
+    let company = "    service_level_threshold: 20s\n";
+    let text = GOOD.replacen(company, &format!("{company}    agents_max: \"30\"\n"), 1);
+    assert_eq!(crate::common::read(&text).wanted.companies[0].wanted.share.agent_count_max, 30);
+}
+
+#[test]
 fn a_wrap_up_mode_and_a_code_are_words_of_a_list() {
     check(
         "        wrap_up: 30s\n",

@@ -67,7 +67,7 @@ pub(crate) fn response(
                 StreamItem::SignedOut => (problem(&Problem::signed_out()), None),
                 StreamItem::Failed(status) => (problem(&Problem::of(service, &status)), None),
             };
-            Some((Ok::<_, std::convert::Infallible>(Bytes::from(text)), rest))
+            Some((Ok::<_, !>(Bytes::from(text)), rest))
         }
     });
     event_stream(Body::from_stream(events))

@@ -1,6 +1,5 @@
 //! Serves gRPC on the same port: the annotated RPCs, with the same keys.
 
-use std::convert::Infallible;
 use std::sync::Arc;
 
 use axum::body::Body;
@@ -42,7 +41,7 @@ pub(crate) async fn handle_web(gateway: &Arc<Gateway>, request: Request<Body>, s
         return Problem::method_not_allowed(&[Method::POST.to_string()]).into_response();
     }
     let grpc = tower::service_fn(|request: Request<tonic::body::Body>| async {
-        Ok::<_, Infallible>(handle(gateway, request.map(Body::new), span).await)
+        Ok::<_, !>(handle(gateway, request.map(Body::new), span).await)
     });
     match GrpcWebLayer::new().layer(grpc).oneshot(request).await {
         Ok(response) => response.map(Body::new),

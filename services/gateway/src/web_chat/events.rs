@@ -1,7 +1,6 @@
 //! A visitor's thread as server-sent events. Each event has the whole state and the new messages, so a stream resumes at any
 //! gateway from the thread's id and the last message number.
 
-use std::convert::Infallible;
 use std::sync::Arc;
 
 use axum::body::Body;
@@ -59,7 +58,7 @@ pub(super) async fn stream(
             };
             // After a failure the frame reconnects, and that request gets the reason.
             let Ok(Some(update)) = update else { return };
-            if sender.try_send(Ok::<_, Infallible>(format!("data: {}\n\n", event(&update)))).is_err() {
+            if sender.try_send(Ok::<_, !>(format!("data: {}\n\n", event(&update)))).is_err() {
                 return;
             }
         }

@@ -26,7 +26,7 @@ use std::sync::atomic::{AtomicBool, Ordering};
 use std::sync::{Arc, OnceLock};
 use std::time::Duration;
 
-use jiff::Zoned;
+use jiff::ZonedDateTime;
 use jiff::tz::TimeZone;
 use parking_lot::{Mutex, RwLock};
 use tokio::sync::{Notify, Semaphore, mpsc, watch};
@@ -204,10 +204,12 @@ impl Node {
     }
 
     /// The time in the operator's zone.
-    pub fn local_now(&self) -> Zoned {
+    pub fn local_now(&self) -> ZonedDateTime {
         let now = self.now();
         let zone = self.directory.read().operator(now).and_then(|it| calendar::time_zone(&it.time_zone).ok());
-        jiff::Timestamp::from_millisecond(now.0).unwrap_or_default().to_zoned(zone.unwrap_or(TimeZone::UTC))
+        jiff::Timestamp::from_millisecond(now.0)
+            .unwrap_or_default()
+            .to_zoned_datetime(zone.unwrap_or(TimeZone::UTC))
     }
 
     pub fn now(&self) -> Timestamp {

@@ -103,7 +103,7 @@ pub async fn heard(node: &mut Node, company_id: &str, contact_id: &ContactId) ->
 
 /// For how many milliseconds a channel has a code.
 pub fn lasts(file: &[u8], channel: usize, code: u8) -> usize {
-    file[STEREO_HEADER_LEN..].chunks_exact(2).filter(|frame| frame[channel] == code).count() / 8
+    file[STEREO_HEADER_LEN..].as_chunks::<2>().0.iter().filter(|frame| frame[channel] == code).count() / 8
 }
 
 fn told(names: &[&str]) -> Vec<String> {

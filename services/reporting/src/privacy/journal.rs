@@ -30,7 +30,7 @@ pub(super) async fn write(journal: &Journal, erasure: &Erasure) -> Result<(), St
 pub(super) async fn follow(journal: Journal, keys: KeyStore, clock: Clock, completed: impl Fn(&Erasure)) {
     // At the start, no request of this process is under way.
     let (mut until, mut failing) = (clock.now(), false);
-    for round in 0.. {
+    for round in 0..usize::MAX {
         match Box::pin(reconcile(&journal, &keys, until, round, &completed)).await {
             Ok(()) => failing = false,
             Err(error) if !std::mem::replace(&mut failing, true) => {

@@ -19,7 +19,6 @@ mod terms;
 mod tests;
 
 use std::collections::{BTreeMap, BTreeSet};
-use std::convert::Infallible;
 use std::sync::Arc;
 use std::time::Duration;
 
@@ -148,7 +147,7 @@ async fn read(log: &SharedLog, cell: Cell, published: &Revisions) -> Stopped {
             published.take(cell, &delivered, reader.fence(), Durability::Immediate)?;
         }
     };
-    let ended: Result<Infallible, Stopped> = all.await;
+    let ended: Result<!, Stopped> = all.await;
     match ended {
         Err(error) => error,
     }

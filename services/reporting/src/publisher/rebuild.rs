@@ -1,6 +1,5 @@
 //! Rebuilds the file of published figures beside the one in use, when that is damaged or an operator asks.
 
-use std::convert::Infallible;
 use std::panic::{AssertUnwindSafe, catch_unwind};
 
 use redb::Durability;
@@ -11,7 +10,7 @@ use trunkline_runtime_log::SharedLog;
 use super::{AGAIN_AFTER, DURABLE_EVERY, Revisions, Stopped, reader_at};
 
 /// Blocks its thread during a rebuild.
-pub(super) async fn when_requested(log: SharedLog, published: Revisions) -> Infallible {
+pub(super) async fn when_requested(log: SharedLog, published: Revisions) -> ! {
     loop {
         published.rebuild().requested().await;
         while let Err(error) = rebuild(&log, &published).await {

@@ -249,7 +249,7 @@ impl ReportingService for ReportingApi {
         let record = record.ok_or_else(no_such_contact)?;
         let interval = record.history.queues.first().map_or(0, |it| it.entered_at.floor_to(INTERVAL).0);
         let mut contact = record_answer(&record, &found.work);
-        let keys = Some(&self.keys).filter(|_| !self.is_erased(&contact));
+        let keys = (!self.is_erased(&contact)).then_some(&self.keys);
         let shown = self.blocking(move |it| {
             it.show_record(&mut contact);
             Ok(contact)

@@ -92,7 +92,7 @@ pub(super) fn forget_lines(
         lines.insert(key, rows.as_slice()).map_err(failed("write"))?;
     }
     let mut rows = column(&stays, key, head.stays_sum)?;
-    for row in rows.chunks_exact_mut(StayLine::WIDTH) {
+    for row in rows.as_chunks_mut::<{ StayLine::WIDTH }>().0 {
         if gone.contains(&StayLine::get(row).line)
             && let Some(last) = row.last_mut()
         {

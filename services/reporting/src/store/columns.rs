@@ -113,6 +113,10 @@ pub trait Row: Sized {
     /// Reads it from exactly [`Row::WIDTH`] bytes.
     fn get(row: &[u8]) -> Self;
 
+    #[expect(
+        clippy::chunks_exact_to_as_chunks,
+        reason = "a constant of a trait cannot be the length of an array"
+    )]
     fn all(rows: &[u8]) -> impl Iterator<Item = Self> {
         rows.chunks_exact(Self::WIDTH).map(Self::get)
     }

@@ -73,9 +73,8 @@ impl StoreSnapshot {
         }
         let table = self.read.open_table(NUMBERS).map_err(failed("read"))?;
         let Some(column) = table.get(key).map_err(failed("read"))? else { return Ok(Arc::default()) };
-        let column = intact(column.value(), head.numbers_sum)?.chunks_exact(8);
-        let column: Vec<u64> =
-            column.map(|it| u64::from_le_bytes(it.try_into().unwrap_or_default())).collect();
+        let (column, _) = intact(column.value(), head.numbers_sum)?.as_chunks();
+        let column: Vec<u64> = column.iter().copied().map(u64::from_le_bytes).collect();
         if erasures == 0 && !column.contains(&IN_ROW) {
             return Ok(Arc::new(ChunkNumbers { callers: column, ..ChunkNumbers::default() }));
         }

@@ -91,7 +91,7 @@ impl Store {
             let column = numbers.get(key).map_err(failed("read"))?.map(|it| it.value().to_vec());
             let Some(mut column) = column else { continue };
             intact(&column, head.numbers_sum)?;
-            if let Some(number) = column.chunks_exact_mut(8).nth(place.line as usize) {
+            if let Some(number) = column.as_chunks_mut::<8>().0.get_mut(place.line as usize) {
                 number.fill(0);
             }
             head.numbers_sum = Some(crc32c::crc32c(&column));

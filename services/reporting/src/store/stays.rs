@@ -115,7 +115,7 @@ impl ContactRows<'_> {
             Some(&RESPONSE) => ResponseLine::get(row).agent,
             _ => StayLine::get(row).agent,
         };
-        self.rows.chunks_exact(StayLine::WIDTH).any(|row| of_row(row) == agent)
+        self.rows.as_chunks::<{ StayLine::WIDTH }>().0.iter().any(|row| of_row(row) == agent)
     }
 }
 
@@ -143,7 +143,7 @@ impl<'a> StayDecoder<'a> {
     ) -> Result<&mut [CountedVisit], DatabaseError> {
         self.stays.clear();
         let mut follows_visit = false;
-        for row in contact.rows.chunks_exact(StayLine::WIDTH) {
+        for row in contact.rows.as_chunks::<{ StayLine::WIDTH }>().0 {
             if row.last() == Some(&RESPONSE) {
                 self.response(ResponseLine::get(row), begin)?;
                 continue;

@@ -61,7 +61,7 @@ fn rows(margin: &GetMarginResponse, by: By) -> BTreeMap<String, Sums> {
     let mut rows: BTreeMap<String, Sums> = BTreeMap::new();
     for it in &margin.hours {
         let Ok(at) = jiff::Timestamp::from_millisecond(it.from_ms) else { continue };
-        let row = rows.entry(at.to_zoned(zone.clone()).strftime(format).to_string()).or_default();
+        let row = rows.entry(at.to_zoned_datetime(zone.clone()).strftime(format).to_string()).or_default();
         row.revenue_micros += it.revenue_micros;
         row.cost_micros += it.cost_micros;
         row.worked_ms += it.worked_ms;

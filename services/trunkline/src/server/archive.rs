@@ -2,7 +2,6 @@
 //! takes the snapshots.
 
 use std::collections::BTreeSet;
-use std::convert::Infallible;
 use std::time::Duration;
 
 use parking_lot::Mutex;
@@ -112,7 +111,7 @@ pub(crate) async fn run(archiver: Archiver, settings: LogSettings, platform: Pla
 }
 
 /// Keeps the gauge of the recovery point's age, which counts from the beginning of this tenure until one is written.
-async fn measure_lag(archiver: &Archiver, platform: &Platform) -> Infallible {
+async fn measure_lag(archiver: &Archiver, platform: &Platform) -> ! {
     struct Lag(Gauge);
     impl Drop for Lag {
         fn drop(&mut self) {

@@ -1,6 +1,5 @@
 //! Keeps the snapshots from which processes start: the process that archives folds what came since the last ones.
 
-use std::convert::Infallible;
 use std::time::Duration;
 
 use clap::Args;
@@ -41,7 +40,7 @@ pub(crate) async fn run(args: SnapshotArgs) -> Result<(), Failure> {
 }
 
 /// Takes snapshots whenever the logs have `count` new records; never ends. What goes wrong is logged when it begins.
-pub(crate) async fn keep(log: &SharedLog, count: u64) -> Infallible {
+pub(crate) async fn keep(log: &SharedLog, count: u64) -> ! {
     let mut taken = SnapshotProgress::default();
     let mut failing = None;
     loop {

@@ -102,7 +102,7 @@ fn a_roster_is_drafted_published_swapped_and_kept_over_a_restart() {
 
 /// Ben has a shift now, and signs in without becoming ready. Returns an instant at which he is not ready.
 fn adherence_follows_the_timesheet(cluster: &Cluster, today: jiff::civil::Date) -> i64 {
-    let from = today.to_zoned(jiff::tz::TimeZone::UTC).unwrap().timestamp().as_millisecond();
+    let from = today.to_zoned_datetime(jiff::tz::TimeZone::UTC).unwrap().timestamp().as_millisecond();
     let from = (jiff::Timestamp::now().as_millisecond() - 60_000).clamp(from, from + 86_399_000);
     let to = (from + 3_600_000).to_string();
     let week = format!("/v1/staff-groups/stg_all/rosters/{today}");

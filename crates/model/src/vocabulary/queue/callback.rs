@@ -94,13 +94,13 @@ impl CallingHours {
 fn local(at: Timestamp, zone: &str) -> Option<(TimeZone, DateTime)> {
     let zone = TimeZone::get(zone).unwrap_or(TimeZone::UTC);
     let instant = jiff::Timestamp::from_millisecond(at.0).ok()?;
-    Some((zone.clone(), instant.to_zoned(zone).datetime()))
+    Some((zone.clone(), instant.to_zoned_datetime(zone).datetime()))
 }
 
 /// The instant of a local day and minute. A skipped hour begins at the end of the gap.
 fn instant(day: Date, minute: u16, zone: TimeZone) -> Option<Timestamp> {
     let part = |minutes: u16| i8::try_from(minutes).unwrap_or_default();
-    let zoned = day.at(part(minute / 60), part(minute % 60), 0, 0).to_zoned(zone).ok()?;
+    let zoned = day.at(part(minute / 60), part(minute % 60), 0, 0).to_zoned_datetime(zone).ok()?;
     Some(Timestamp(zoned.timestamp().as_millisecond()))
 }
 

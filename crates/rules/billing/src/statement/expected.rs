@@ -64,7 +64,7 @@ fn time(scope: &PriceScope<'_>, contact: &ReportedContact, account: &mut Account
                 None => {
                     account.add(RowKind::Added(activity), ms - reported);
                     // The items of a contract with one price name no queue.
-                    account.add_residual(Some(&work.queue_id).filter(|_| scope.unit().is_none()), -ms);
+                    account.add_residual(scope.unit().is_none().then_some(&work.queue_id), -ms);
                 }
             }
         }

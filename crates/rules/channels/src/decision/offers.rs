@@ -207,7 +207,7 @@ impl Decision<'_> {
         match &contact.phase {
             Phase::Active { offer_id: active, agent_id, .. } if active == offer_id => {
                 let previous = Owner { agent_id: agent_id.clone(), until: self.now + PREVIOUS_AGENT_WAIT };
-                let owner = Some(previous).filter(|_| outcome == ReleaseOutcome::MediaLost);
+                let owner = (outcome == ReleaseOutcome::MediaLost).then_some(previous);
                 self.requeue(&contact, at.max(contact.last_at).min(self.now), None, owner);
             }
             // The session ended just after agent-state had accepted, and its answer is still on the way.

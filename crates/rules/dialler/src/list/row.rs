@@ -290,7 +290,8 @@ impl RowRules {
             _ if is_blank(cell) || denies_consent(cell) => Ok(None),
             _ if is_yes(cell) => Ok(Some(self.now)),
             text => {
-                let midnight = date_in(text, &self.country).and_then(|it| it.to_zoned(TimeZone::UTC).ok());
+                let midnight =
+                    date_in(text, &self.country).and_then(|it| it.to_zoned_datetime(TimeZone::UTC).ok());
                 let at = midnight.map(|it| Timestamp(it.timestamp().as_millisecond()));
                 // Today has begun up to 14 hours earlier at the client's place than in UTC.
                 let past = at.filter(|it| it.0 <= self.now.0 + 14 * 3_600_000);

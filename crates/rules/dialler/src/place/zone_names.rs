@@ -85,9 +85,9 @@ pub(super) struct ZoneContext<'a> {
 /// A zone's offsets in January and July of the year after `at`, in seconds.
 pub(super) fn offsets_s(zone: &str, at: Timestamp) -> Option<[i32; 2]> {
     let zone = TimeZone::get(zone).ok()?;
-    let year = jiff::Timestamp::from_millisecond(at.0).ok()?.to_zoned(TimeZone::UTC).year() + 1;
+    let year = jiff::Timestamp::from_millisecond(at.0).ok()?.to_zoned_datetime(TimeZone::UTC).year() + 1;
     let offset = |month| {
-        let day = jiff::civil::Date::new(year, month, 15).ok()?.to_zoned(zone.clone()).ok()?;
+        let day = jiff::civil::Date::new(year, month, 15).ok()?.to_zoned_datetime(zone.clone()).ok()?;
         Some(day.offset().seconds())
     };
     Some([offset(1)?, offset(7)?])

@@ -28,7 +28,7 @@ pub(crate) fn date_in(zone: &TimeZone, at: Timestamp) -> Date {
 
 /// An instant in a zone, with offset and name (RFC 9557).
 pub(super) fn local_text(zone: &TimeZone, at: Timestamp) -> String {
-    format!("{:.0}", instant(at).to_zoned(zone.clone()))
+    format!("{:.0}", instant(at).to_zoned_datetime(zone.clone()))
 }
 
 /// An instant in a zone for people: `2027-03-01 10:00`.

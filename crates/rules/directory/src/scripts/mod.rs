@@ -59,7 +59,7 @@ pub fn follow_script(
     if let Some(unknown) = given.keys().find(|name| script.fields().all(|it| it.name != **name)) {
         return Err(AnswersRejection::UnknownField(quoted(unknown)));
     }
-    let (mut progress, mut index) = (ScriptProgress::default(), Some(0).filter(|_| !script.pages.is_empty()));
+    let (mut progress, mut index) = (ScriptProgress::default(), (!script.pages.is_empty()).then_some(0));
     let mut reached = false;
     // A checked script has no loop, so the count only bounds the work.
     while let Some(at) = index.filter(|_| !reached && progress.visited.len() < script.pages.len()) {

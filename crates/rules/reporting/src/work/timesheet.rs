@@ -107,7 +107,7 @@ impl Account {
 
     /// Idle time between a hang-up and the release is no work for the company.
     pub(super) fn of_offer(subject: &Subject, activity: WorkActivity) -> Self {
-        let worked = Some(subject).filter(|_| activity != WorkActivity::Idle);
+        let worked = (activity != WorkActivity::Idle).then_some(subject);
         let (channel, company_id) = (worked.map(|it| it.channel), worked.map(|it| it.company_id.clone()));
         Self { activity, reason: String::new(), channel, company_id }
     }

@@ -62,7 +62,7 @@ pub fn days_between(from: Date, to: Date) -> i32 {
 
 /// The first instant of a local day.
 pub fn midnight(date: Date, zone: &TimeZone) -> Timestamp {
-    Timestamp(date.to_zoned(zone.clone()).map_or(0, |it| it.timestamp().as_millisecond()))
+    Timestamp(date.to_zoned_datetime(zone.clone()).map_or(0, |it| it.timestamp().as_millisecond()))
 }
 
 /// The local day of an instant, and its quarter-hour on the clock.

@@ -81,7 +81,7 @@ impl FakeAgentState {
     /// Records a request, unless it refuses as overloaded.
     fn hears(&self, what: &'static str) -> Result<(), Status> {
         let busy = |left: u64| left.checked_sub(1);
-        if self.busy.fetch_update(Ordering::AcqRel, Ordering::Acquire, busy).is_ok() {
+        if self.busy.try_update(Ordering::AcqRel, Ordering::Acquire, busy).is_ok() {
             return Err(status_of(RejectionKind::ResourceExhausted, "OVERLOADED", "too many commands wait"));
         }
         self.heard.send_modify(|heard| heard.push(what));

@@ -24,13 +24,13 @@ impl Drop for Server {
 
 /// A prompt in µ-law (ITU-T G.711).
 fn prompt(name: &str) -> Vec<u8> {
-    let ulaw = |bytes: &[u8]| {
-        let sample = i32::from(i16::from_le_bytes([bytes[0], bytes[1]]));
+    let ulaw = |bytes: &[u8; 2]| {
+        let sample = i32::from(i16::from_le_bytes(*bytes));
         let biased = sample.abs().min(32_635) + 0x84;
         let exponent = biased.ilog2() - 7;
         !((u8::from(sample < 0) << 7) | ((exponent as u8) << 4) | ((biased >> (exponent + 3)) as u8 & 0x0f))
     };
-    std::fs::read(format!("{SOUNDS}/{name}.wav")).unwrap()[44..].chunks_exact(2).map(ulaw).collect()
+    std::fs::read(format!("{SOUNDS}/{name}.wav")).unwrap()[44..].as_chunks().0.iter().map(ulaw).collect()
 }
 
 #[tokio::test(flavor = "multi_thread")]

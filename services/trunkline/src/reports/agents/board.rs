@@ -1,6 +1,5 @@
 //! Keeps the list of agents that the terminal shows. After a failure it asks for a new stream from the last index on.
 
-use std::convert::Infallible;
 use std::time::Duration;
 
 use tokio::sync::watch;
@@ -20,11 +19,7 @@ pub(super) struct Board {
 }
 
 /// Keeps a board up to date.
-pub(super) async fn keep(
-    client: AgentStateClient,
-    stale_ok: bool,
-    board: watch::Sender<Board>,
-) -> Infallible {
+pub(super) async fn keep(client: AgentStateClient, stale_ok: bool, board: watch::Sender<Board>) -> ! {
     let mut request = WatchAgentsRequest { stale_ok, ..Default::default() };
     loop {
         let Err(status) = follow(&client, request.clone(), &board).await;
@@ -37,7 +32,7 @@ async fn follow(
     client: &AgentStateClient,
     request: WatchAgentsRequest,
     board: &watch::Sender<Board>,
-) -> Result<Infallible, Status> {
+) -> Result<!, Status> {
     let mut stream = AgentStream::open(client, request).await?;
     loop {
         let message = stream.message().await?;

@@ -1,7 +1,6 @@
 //! Keeps a list of the queues from a stream: all queues once, then the changes. After a failure it asks the present
 //! owner for a new stream, from the last position on.
 
-use std::convert::Infallible;
 use std::time::Duration;
 
 use futures::StreamExt;
@@ -67,7 +66,7 @@ impl Board {
 }
 
 /// Keeps a board of a company's queues, or of all, up to date.
-pub(super) async fn keep(nodes: &QueueClient, company_id: &str, board: watch::Sender<Board>) -> Infallible {
+pub(super) async fn keep(nodes: &QueueClient, company_id: &str, board: watch::Sender<Board>) -> ! {
     loop {
         let after_position = board.borrow().position.clone();
         let asked = api::WatchQueuesRequest { company_id: company_id.to_owned(), after_position };
