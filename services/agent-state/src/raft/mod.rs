@@ -138,9 +138,6 @@ pub struct Consensus {
     leaving: Arc<AtomicBool>,
     feature_level_max: u32,
     site: String,
-    /// The last entry that its log had when it started.
-    found: Option<LogId>,
-    propose_time_max: Duration,
     /// How long a voter grants no vote after it last heard from a leader.
     leader_lease: Duration,
 }
@@ -169,6 +166,8 @@ impl Consensus {
             max_in_snapshot_log_to_keep: config.log_keep,
             enable_elect: false,
             enable_heartbeat: false,
+            // A former leader would stand as it starts, without a pre-vote, and depose its successor. Alone it has none.
+            enable_leader_restore: Some(config.peers.len() <= 1),
             // What is in the log goes to the followers at once, while it is being made durable here.
             broadcast_submitted_on_append: Some(true),
             // The same back-off as in openraft 0.9, so that a returning voter is not kept waiting.
@@ -178,7 +177,6 @@ impl Consensus {
         let raft_config = Arc::new(raft_config.validate()?);
         let Store { node_id, wal, machine, .. } = store;
         let reach = Reachability::default();
-        let found = wal.memory().last_log_id();
         let peers = network::Peers { cluster: config.cluster.clone(), node_id, reach: reach.clone() };
         let raft = Raft::new(node_id, raft_config, peers, wal.clone(), machine.clone()).await?;
         let quorum = Quorum::new(Duration::from_millis(2 * config.election_ms));
@@ -206,8 +204,6 @@ impl Consensus {
             leaving,
             feature_level_max: config.feature_level_max,
             site: config.site.clone(),
-            found,
-            propose_time_max: time_max,
             leader_lease: Duration::from_millis(config.election_ms),
         };
         if consensus.alone() {
@@ -304,9 +300,7 @@ impl Consensus {
             let metrics = metrics.borrow_watched();
             Quorum::leased(&metrics, self.leader_lease).then_some(metrics.current_term)?
         };
-        let mut view = self.machine.view();
-        // A leader that has restarted in its old term may not have applied all that it had acknowledged.
-        (view.last_applied > self.found).then(|| view.machine.hear(term, agent_id, session_id, now))?
+        self.machine.view().machine.hear(term, agent_id, session_id, now)
     }
 
     /// Clients are not sent to a leader that has been silent for long.
@@ -337,7 +331,7 @@ impl Consensus {
             return Err(ProposeError::NoQuorum);
         }
         match self.raft.ensure_linearizable(ReadPolicy::ReadIndex).await {
-            Ok(_) => self.regained().await,
+            Ok(_) => Ok(()),
             Err(RaftError::APIError(LinearizableReadError::ForwardToLeader(forward))) => {
                 let leader = forward.leader_node.map(|node| node.addr).unwrap_or_default();
                 Err(self.as_of_now(ProposeError::NotLeader { leader }))
@@ -347,20 +341,6 @@ impl Consensus {
             }
             Err(RaftError::Fatal(error)) => Err(ProposeError::Stopped(error.to_string())),
         }
-    }
-
-    /// Waits until a leader that restarted before the others timed out has applied the log that it found. It continues in its
-    /// old term, and openraft then reads as of the last entry that it recorded as committed, although later entries may have
-    /// been acknowledged.
-    async fn regained(&self) -> Result<(), ProposeError> {
-        let Some(found) = self.found else { return Ok(()) };
-        let resumed = self.raft.metrics().borrow_watched().current_term == found.leader_id.term;
-        if !resumed || self.machine.view().last_applied >= Some(found) {
-            return Ok(());
-        }
-        let applied = self.raft.wait(Some(self.propose_time_max));
-        let applied = applied.applied_index_at_least(Some(found.index), "what it had answered").await;
-        applied.map(drop).map_err(|_| ProposeError::NoQuorum)
     }
 
     pub fn standing(&self) -> ReplicaStatus {

@@ -86,7 +86,6 @@ async fn a_voter_that_starts_an_hour_ahead_does_not_lead_whatever_it_was_before(
     let leader = group.leader().await;
     group.stop_all().await;
 
-    // openraft resumes leading in its old term; that leadership must not be trusted.
     for place in 0..3 {
         group.restart(place, if place == leader { 2_000 + HOUR } else { 2_000 });
     }
