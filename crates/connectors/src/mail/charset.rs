@@ -1,12 +1,18 @@
 //! Finds the charset of a mail's text, where its headers name none or name it wrongly.
 
+use base64::Engine as _;
+use base64::engine::general_purpose::STANDARD;
 use encoding_rs::{Encoding, UTF_8, WINDOWS_1252};
 use mail_parser::decoders::charsets::charset_decoder;
 
+use super::transfer_encoding::{from_base64, quoted_printable};
 use crate::files::prefix;
 
 /// Word puts pages of style sheets before the body, but the charset before those.
 const META_BYTES_MAX: usize = 8_192;
+const ENCODED_WORD_LEN_MAX: usize = 1_000;
+/// Each join decodes the word again.
+const JOINED_COUNT_MAX: usize = 16;
 
 /// The encoding of a label that says how 8-bit bytes are meant; `us-ascii` does not.
 pub(super) fn eight_bit_encoding(label: &str) -> Option<&'static Encoding> {
@@ -42,4 +48,58 @@ pub(super) fn named_in_html(html: &str) -> Option<&'static Encoding> {
     })
     // A declaration that can be read as ASCII is not in UTF-16.
     .find(|it| it.output_encoding() != UTF_8)
+}
+
+/// An encoded word of a header (RFC 2047).
+struct EncodedWord<'a> {
+    charset: &'a str,
+    bytes: Vec<u8>,
+    /// The text behind it.
+    rest: &'a str,
+}
+
+impl<'a> EncodedWord<'a> {
+    fn at_start_of(text: &'a str) -> Option<Self> {
+        let mut fields = prefix(text, ENCODED_WORD_LEN_MAX).strip_prefix("=?")?.splitn(4, '?');
+        let (charset, method, encoded) = (fields.next()?, fields.next()?, fields.next()?);
+        let rest = text[charset.len() + method.len() + encoded.len() + 4..].strip_prefix("?=")?;
+        let bytes = match method {
+            "B" | "b" => from_base64(encoded.as_bytes()),
+            "Q" | "q" => quoted_printable(encoded.replace('_', " ").as_bytes()),
+            _ => return None,
+        };
+        Some(Self { charset, bytes, rest })
+    }
+
+    fn is_cut(&self) -> bool {
+        let encoding = eight_bit_encoding(self.charset);
+        encoding.is_some_and(|it| it.decode_without_bom_handling(&self.bytes).1)
+    }
+}
+
+/// Headers in which each encoded word that ends within a character is joined with the next; `None` if they have no such word.
+/// RFC 2047 §5 forbids that cut, and many programs make it. mail-parser joins such words, but not in the name of a file.
+pub(super) fn with_words_joined(headers: &str) -> Option<String> {
+    let (mut joined, mut rest, mut changed) = (String::new(), headers, false);
+    while let Some(at) = rest.find("=?") {
+        joined.push_str(&rest[..at]);
+        rest = &rest[at..];
+        let Some(mut word) = EncodedWord::at_start_of(rest) else {
+            joined.push_str("=?");
+            rest = &rest[2..];
+            continue;
+        };
+        let mut count = 1;
+        while count < JOINED_COUNT_MAX
+            && word.is_cut()
+            && let Some(next) = EncodedWord::at_start_of(word.rest.trim_start())
+            && next.charset.eq_ignore_ascii_case(word.charset)
+        {
+            word.bytes.extend(next.bytes);
+            (word.rest, changed, count) = (next.rest, true, count + 1);
+        }
+        joined.push_str(&format!("=?{}?B?{}?=", word.charset, STANDARD.encode(&word.bytes)));
+        rest = word.rest;
+    }
+    changed.then(|| joined + rest)
 }

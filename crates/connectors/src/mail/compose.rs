@@ -55,7 +55,7 @@ impl Draft<'_> {
         let mut builder = Message::builder()
             .from(mailbox(name.clone(), self.from)?)
             .to(mailbox(None, first)?)
-            .subject(self.subject.replace(char::is_control, " "))
+            .subject(self.subject.replace("\r\n", " ").replace(char::is_control, " "))
             .message_id(Some(format!("<{}>", self.message_id)))
             .date(self.date);
         if let Some(address) = &self.reply_to {

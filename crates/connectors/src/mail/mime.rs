@@ -6,8 +6,8 @@
 use encoding_rs::UTF_8;
 use mail_parser::{HeaderValue, Message, MessageParser};
 
-use super::charset::{decode_text, eight_bit_encoding, named_in_html};
-use super::transfer_encoding::{base64, quoted_printable, unflowed};
+use super::charset::{decode_text, eight_bit_encoding, named_in_html, with_words_joined};
+use super::transfer_encoding::{from_base64, quoted_printable, unflowed};
 use crate::files;
 
 /// The largest message that is parsed.
@@ -50,6 +50,8 @@ pub struct MailFile {
 /// A message or one of its parts: headers, and a body that is not decoded yet.
 pub(super) struct Entity<'a> {
     headers: Option<Message<'static>>,
+    /// The headers with their cut encoded words joined, if they have any. The digest is of the headers as they were written.
+    joined_headers: Option<Message<'static>>,
     header_len: usize,
     pub body: &'a [u8],
 }
@@ -70,10 +72,14 @@ impl<'a> Entity<'a> {
             header_len += line.len();
         }
         let bytes = &raw[..header_len.min(HEADER_BYTES_MAX)];
+        let parse = |text: &str| {
+            let headers = MessageParser::default().parse_headers(text);
+            headers.filter(|it| !it.headers().is_empty()).map(Message::into_owned)
+        };
         let read = |charset: &str| {
             let text = decode_text(bytes, "", charset) + "\r\n";
-            let headers = MessageParser::default().parse_headers(&text).filter(|it| !it.headers().is_empty());
-            Self { headers: headers.map(Message::into_owned), header_len, body: &raw[body_at..] }
+            let joined_headers = with_words_joined(&text).and_then(|it| parse(&it));
+            Self { headers: parse(&text), joined_headers, header_len, body: &raw[body_at..] }
         };
         let mut entity = read(fallback_charset);
         // Programs that put 8-bit text into headers use the charset of the body.
@@ -87,7 +93,7 @@ impl<'a> Entity<'a> {
 
     /// Bytes that are not looked into.
     pub fn opaque(raw: &'a [u8]) -> Self {
-        Self { headers: None, header_len: 0, body: raw }
+        Self { headers: None, joined_headers: None, header_len: 0, body: raw }
     }
 
     pub fn has_headers(&self) -> bool {
@@ -103,7 +109,15 @@ impl<'a> Entity<'a> {
 
     /// The decoded values of all headers of a name.
     pub fn values(&self, name: &str) -> Vec<HeaderValue<'_>> {
-        self.headers.iter().flat_map(|it| it.headers().all(name)).map(|it| it.value()).collect()
+        self.readable_headers()
+            .into_iter()
+            .flat_map(|it| it.headers().all(name))
+            .map(|it| it.value())
+            .collect()
+    }
+
+    fn readable_headers(&self) -> Option<&Message<'static>> {
+        self.joined_headers.as_ref().or(self.headers.as_ref())
     }
 
     /// The media type in lower case; empty if none is declared.
@@ -123,7 +137,7 @@ impl<'a> Entity<'a> {
     fn decoded(&self) -> Vec<u8> {
         let encoding = self.raw("content-transfer-encoding").unwrap_or_default().to_lowercase();
         if encoding.contains("base64") {
-            base64(self.body)
+            from_base64(self.body)
         } else if encoding.contains("quoted") {
             quoted_printable(self.body)
         } else {
@@ -235,7 +249,7 @@ impl Content {
 
     fn leaf(&mut self, entity: &Entity<'_>, media_type: &str, fallback_charset: &str) -> Views {
         let content = entity.decoded();
-        let headers = entity.headers.as_ref().map(Message::root_part);
+        let headers = entity.readable_headers().map(Message::root_part);
         let name = headers.and_then(|it| it.attachment_name()).unwrap_or_default();
         let attached = headers.and_then(|it| it.content_disposition()).is_some_and(|it| it.is_attachment());
         let report = media_type.starts_with("message/")

@@ -3,7 +3,7 @@
 use mail_parser::Encoding;
 
 /// Skips characters outside the alphabet, as RFC 2045 §6.8 asks. If there are any, what follows the padding is a footer, and is skipped too.
-pub(super) fn base64(encoded: &[u8]) -> Vec<u8> {
+pub(super) fn from_base64(encoded: &[u8]) -> Vec<u8> {
     let (decoded, malformed) = Encoding::Base64.decode_checked(encoded);
     match encoded.iter().position(|it| *it == b'=') {
         Some(padding) if malformed => Encoding::Base64.decode(&encoded[..padding]).into_owned(),
