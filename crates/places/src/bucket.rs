@@ -201,7 +201,7 @@ impl Place for Bucket {
 
     async fn put_new(&self, path: &str, content: Bytes) -> Result<bool, PlaceError> {
         match self.put(path, content, PutMode::Create).await {
-            // The library also reports 409 this way, which only says that another request for the name was under way.
+            // The library also reports this after its last retry of a 409, which only says that another request for the name was under way.
             Err(error @ Error::AlreadyExists { .. }) => match self.client.head(&self.path(path)).await {
                 Ok(_) => Ok(false),
                 Err(Error::NotFound { .. }) => Err(failed("write")(error)),
@@ -329,12 +329,13 @@ mod tests {
 
     #[tokio::test]
     async fn a_conflict_counts_as_a_taken_name_only_if_the_object_is_there() {
-        let put = async |head| {
-            let bucket = answering(vec![(409, String::new()), (head, String::new())]).await;
+        let put = async |statuses: &[u16]| {
+            let bucket = answering(statuses.iter().map(|it| (*it, String::new())).collect()).await;
             bucket.put_new("a", Bytes::new()).await
         };
-        assert_eq!(put(200).await, Ok(false));
-        let conflict = put(404).await;
+        assert_eq!(put(&[409, 200]).await, Ok(true));
+        assert_eq!(put(&[409, 412, 200]).await, Ok(false));
+        let conflict = put(&[409, 412, 404]).await;
         assert!(matches!(conflict, Err(PlaceError::Failed { action: "write", .. })), "{conflict:?}");
     }
 
