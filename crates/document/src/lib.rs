@@ -111,26 +111,37 @@ fn parse<T: serde::de::DeserializeOwned>(text: &str) -> Result<T, Vec<PlacedProb
     }
     // Each node takes far more memory than text. No definition is as terse as this allows.
     let node_count_max = (text.len() / 5).max(1_000_000);
-    let options = serde_saphyr::options! {
-        with_snippet: false,
-        // Templates and other programs write numbers in quotes.
-        coerce_quoted_scalars: true,
-        duplicate_keys: DuplicateKeyPolicy::Error,
-        merge_keys: MergeKeyPolicy::Error,
-        budget: serde_saphyr::budget! {
-            max_depth: 16,
-            max_nodes: node_count_max,
-            max_events: 2 * node_count_max,
-            max_documents: 1,
-            max_anchors: 1_000,
-            max_aliases: 1_000,
-        },
-        alias_limits: serde_saphyr::alias_limits! {
-            max_total_replayed_events: 20_000,
-            max_replay_stack_depth: 4,
-        },
+    let options = |strict: bool| {
+        serde_saphyr::options! {
+            strict_indentation: strict,
+            with_snippet: false,
+            // Templates and other programs write numbers in quotes.
+            coerce_quoted_scalars: true,
+            duplicate_keys: DuplicateKeyPolicy::Error,
+            merge_keys: MergeKeyPolicy::Error,
+            budget: serde_saphyr::budget! {
+                max_depth: 16,
+                max_nodes: node_count_max,
+                max_events: 2 * node_count_max,
+                max_documents: 1,
+                max_anchors: 1_000,
+                max_aliases: 1_000,
+            },
+            alias_limits: serde_saphyr::alias_limits! {
+                max_total_replayed_events: 20_000,
+                max_replay_stack_depth: 4,
+            },
+        }
     };
-    serde_saphyr::from_str_with_options(text, options).map_err(|error| vec![cause(text, &error)])
+    let read = |strict| {
+        serde_saphyr::from_str_with_options(text, options(strict)).map_err(|error| cause(text, &error))
+    };
+    // Only strict indentation finds a missing quotation mark near its line. But it also refuses a `]` that stands under its key.
+    match read(true) {
+        Err(problem) if !problem.reason.contains("multiline quoted scalar") => read(false),
+        read => read,
+    }
+    .map_err(|problem| vec![problem])
 }
 
 fn at(location: Location) -> (u32, u32) {

@@ -103,6 +103,14 @@ fn a_number_may_stand_in_quotes() {
 }
 
 #[test]
+fn a_closing_bracket_may_stand_under_its_key() {
+    let (before, list) = GOOD.split_once(": [").unwrap();
+    let indent = before.lines().last().unwrap().bytes().take_while(|it| *it == b' ').count();
+    let text = format!("{before}: [{}", list.replacen(']', &format!("\n{:indent$}]", ""), 1));
+    assert_eq!(crate::common::read(&text).wanted, crate::common::read(GOOD).wanted);
+}
+
+#[test]
 fn a_wrap_up_mode_and_a_code_are_words_of_a_list() {
     check(
         "        wrap_up: 30s\n",
