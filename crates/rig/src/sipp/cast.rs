@@ -30,7 +30,8 @@ impl Caller<'_> {
     /// Places the call.
     pub fn call(&self, dir: &Path, server: &str) -> Result<Sipp, Failure> {
         let (stay, audio) = (self.stay.as_millis().to_string(), self.audio_port.unwrap_or(0).to_string());
-        let call_id = format!("{}%u@%s", self.call_id_prefix);
+        // With its process id, a caller ignores a late BYE for an earlier caller that had its port.
+        let call_id = format!("{}%u-%p@%s", self.call_id_prefix);
         let args = ["-m", "1", "-s", self.dialled, "-recv_timeout", &stay, "-cid_str", &call_id];
         let keys = ["-key", "caller", self.number, "-key", "audio_port", &audio];
         let args = args.iter().chain(&keys).map(ToString::to_string).collect();
