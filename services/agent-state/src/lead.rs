@@ -234,7 +234,7 @@ impl Leading {
     }
 
     /// A new epoch for the lane; each is used once. The index of a committed entry is higher than any epoch that a leader has
-    /// used, this one included, even after a restart within one term.
+    /// used, this one included.
     pub async fn new_epoch(&self) -> Result<Epoch, ProposeError> {
         let tick = self.tick();
         let (index, _) = self.propose_at(tick).await?;

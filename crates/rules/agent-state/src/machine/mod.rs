@@ -123,7 +123,9 @@ impl Machine {
             self.state.last_index = index;
             (self.state.fact_count, self.state.wish_count) = (0, 0);
         }
-        let elected = (1..term).contains(&self.state.last_term);
+        // The only voter starts in a new term too, but the holders of its leases have died with it.
+        let restarted = matches!(action, Action::Resume { restarted: Some(_), .. });
+        let elected = !restarted && (1..term).contains(&self.state.last_term);
         self.state.last_term = self.state.last_term.max(term);
         let (gap, paused) = (proposed_at.since(self.state.now), self.pause_before(&action, proposed_at));
         let mut turn = ApplyContext { index, term, traceparent: String::new() };

@@ -227,3 +227,13 @@ fn the_leases_of_a_process_that_has_restarted_lose_their_margin() {
         assert_eq!(deadlines(&world)[0], expires_at, "{holder}, {margin}");
     }
 }
+
+#[test]
+fn the_new_term_of_a_process_that_has_restarted_extends_no_lease() {
+    for (restarted, expires_at) in [(Some((node("nod_b"), Millis::ZERO)), None), (None, Some(19_000))] {
+        let mut world = before_a_pause();
+        world.term += 1;
+        world.go(&[(16_000, Action::Resume { paused: Millis::ZERO, restarted, started: true })]);
+        assert_eq!(deadlines(&world)[0], expires_at);
+    }
+}
