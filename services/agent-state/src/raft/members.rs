@@ -269,6 +269,15 @@ impl Consensus {
 
     /// Commits a change, through joint consensus where needed.
     async fn change(&self, change: ChangeMembers<u64, BasicNode>) -> Result<(), ChangeError> {
+        // openraft refuses a change until the leader has committed an entry of its own term.
+        let mut metrics = self.raft.metrics();
+        let established = metrics.wait_until(|it| {
+            it.current_leader != Some(self.node_id)
+                || it.last_applied.is_some_and(|applied| applied.leader_id == it.vote.leader_id)
+        });
+        if tokio::time::timeout(CHANGE_TIME_MAX, established).await.is_err() {
+            return Err(ChangeError::TimedOut);
+        }
         let raft = self.raft.clone();
         // A separate task, so that a cancelled request cannot leave the change half done.
         let changed = tokio::spawn(async move { raft.change_membership(change, false).await });
