@@ -26,8 +26,9 @@ mod terms;
 mod webhooks;
 
 use serde_saphyr::budget::BudgetBreach;
+use serde_saphyr::granit_parser::ErrorKind;
 use serde_saphyr::options::{DuplicateKeyPolicy, MergeKeyPolicy};
-use serde_saphyr::{DefaultMessageFormatter, Location, MessageFormatter};
+use serde_saphyr::{DefaultMessageFormatter, ExternalMessageSource, Location, MessageFormatter};
 use trunkline_directory_rules::{DesiredState, Problem};
 
 pub use draft::read_contract;
@@ -133,15 +134,18 @@ fn parse<T: serde::de::DeserializeOwned>(text: &str) -> Result<T, Vec<PlacedProb
             },
         }
     };
-    let read = |strict| {
-        serde_saphyr::from_str_with_options(text, options(strict)).map_err(|error| cause(text, &error))
-    };
+    let read = |strict| serde_saphyr::from_str_with_options(text, options(strict));
     // Only strict indentation finds a missing quotation mark near its line. But it also refuses a `]` that stands under its key.
     match read(true) {
-        Err(problem) if !problem.reason.contains("multiline quoted scalar") => read(false),
+        Err(error) if !is_open_quotation(&error) => read(false),
         read => read,
     }
-    .map_err(|problem| vec![problem])
+    .map_err(|error| vec![cause(text, &error)])
+}
+
+fn is_open_quotation(error: &serde_saphyr::Error) -> bool {
+    let serde_saphyr::Error::ExternalMessage { source, .. } = error else { return false };
+    matches!(&**source, ExternalMessageSource::Parser(it) if matches!(it.kind(), ErrorKind::InvalidQuotedScalarIndent))
 }
 
 fn at(location: Location) -> (u32, u32) {
