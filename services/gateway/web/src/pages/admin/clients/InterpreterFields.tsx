@@ -1,6 +1,6 @@
 import type { ReactNode } from 'react';
 
-import { useLanguageName, useText } from '../../../i18n/text';
+import { Text, useLanguageName, useText } from '../../../i18n/text';
 import { useSetup } from '../changes/context';
 import { slug, textOf, titleOf, type Fields } from '../changes/edits';
 import { TextField, TickField } from '../fields/Fields';
@@ -34,6 +34,14 @@ export function InterpreterFields(): ReactNode {
   );
 }
 
+/** What is typed the same in every language. */
+const SYNTAX = {
+  language: <code>{'{language}'}</code>,
+  account: <code>{'{account}'}</code>,
+  code: <code>{'{code}'}</code>,
+  example: <code>{',,{account}#,,{language}#,,{code}#'}</code>,
+};
+
 function InterpreterLine({ of }: { of: Fields }): ReactNode {
   const t = useText();
   const languageName = useLanguageName();
@@ -49,8 +57,10 @@ function InterpreterLine({ of }: { of: Fields }): ReactNode {
       </fieldset>
       <TextField k="number" type="tel" placeholder="+493090012345" required />
       <TrunkField none={t('setup.interpreter.firstTrunk')} />
-      <TextField k="digits" placeholder=",,{account}#,,{language}#,,{code}#" wide />
-      <p className="whole small quiet">{t('setup.interpreter.digits')}</p>
+      <TextField k="digits" wide />
+      <p className="whole small quiet">
+        <Text id="setup.interpreter.digits" values={SYNTAX} />
+      </p>
       {SECRETS.filter((it) => id && (uses(it) || drafts[it])).map((it) => (
         <SecretField key={it} ownerId={id} kind={it} />
       ))}
@@ -67,7 +77,7 @@ function InterpreterLine({ of }: { of: Fields }): ReactNode {
       >
         {({ language, digits }) => (
           <>
-            <TextField k="language" placeholder="es" hint={languageName(textOf(language))} required />
+            <TextField k="language" hint={languageName(textOf(language))} required />
             {(uses('language') || digits) && <TextField k="digits" />}
           </>
         )}

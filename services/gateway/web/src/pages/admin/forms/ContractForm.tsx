@@ -239,7 +239,7 @@ function Price({ of, zero, codes }: { of: Fields; zero: string; codes: Option[] 
         <TextsField
           k="languages"
           placeholder={t('setup.interpreter.otherLanguages')}
-          hint={textsOf(of.languages).map(languageName).join(', ') || 'es, pt-BR'}
+          hint={textsOf(of.languages).map(languageName).join(', ') || t('setup.interpreter.priceLanguages')}
           wide
         />
       )}

@@ -1,0 +1,1 @@
+export{t as Action}from"./Action-Cj3CP2JZ.js";

@@ -1,1 +1,0 @@
-export{t as DisputeThis}from"./DisputeThis-Dt5vX6M1.js";

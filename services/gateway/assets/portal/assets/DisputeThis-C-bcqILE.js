@@ -1,0 +1,1 @@
+export{t as DisputeThis}from"./DisputeThis-BPDJ7NJY.js";
