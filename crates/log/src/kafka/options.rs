@@ -137,6 +137,8 @@ impl KafkaOptions {
 
     /// The settings that all clients share.
     pub(super) fn client(&self) -> ClientConfig {
+        // Started by librdkafka, OpenSSL would free its state at exit, under the threads of clients that are still closing.
+        openssl_sys::init();
         let mut config = ClientConfig::new();
         config
             .set("bootstrap.servers", &self.brokers)
