@@ -2,6 +2,7 @@
 
 pub mod amount;
 pub mod datetime;
+pub mod duration;
 pub mod fault;
 pub mod notation;
 pub mod rows;

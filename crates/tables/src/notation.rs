@@ -20,7 +20,13 @@ pub enum DecimalMark {
     Comma,
 }
 
+impl DateOrder {
+    pub const NAMES: [(&str, Self); 3] = [("dmy", Self::Dmy), ("mdy", Self::Mdy), ("ymd", Self::Ymd)];
+}
+
 impl DecimalMark {
+    pub const NAMES: [(&str, Self); 2] = [("point", Self::Point), ("comma", Self::Comma)];
+
     pub fn character(self) -> char {
         match self {
             Self::Point => '.',

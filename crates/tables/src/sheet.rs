@@ -5,7 +5,7 @@ use unicode_normalization::char::is_combining_mark;
 
 use crate::text::{self, Text};
 
-const COLUMN_COUNT_MAX: usize = 200;
+pub const COLUMN_COUNT_MAX: usize = 200;
 /// The most rows of title and notes above the headings.
 const TITLE_ROW_COUNT_MAX: usize = 20;
 
@@ -24,6 +24,27 @@ pub struct Sheet {
 pub fn folded(text: &str) -> String {
     let letters = text.nfkd().filter(|it| !is_combining_mark(*it));
     letters.filter(|it| it.is_alphanumeric()).flat_map(char::to_lowercase).collect()
+}
+
+/// The sheet and separator of the headings, and the number of rows above them. They are the row with the most known cells, and
+/// among equals the first with the most cells.
+pub fn find_headings(
+    texts: &[Text],
+    known_count: impl Fn(&[String]) -> usize,
+) -> Option<(&Text, char, usize)> {
+    let mut best: Option<((usize, usize), &Text, char, usize)> = None;
+    for text in texts {
+        for separator in Text::SEPARATORS {
+            for (index, (_, cells)) in text.rows(separator).take(TITLE_ROW_COUNT_MAX).enumerate() {
+                let cells = cells.unwrap_or_default();
+                let score = (known_count(&cells), cells.iter().filter(|it| !it.is_empty()).count());
+                if best.is_none_or(|(best, ..)| score > best) {
+                    best = Some((score, text, separator, index));
+                }
+            }
+        }
+    }
+    best.map(|(_, text, separator, index)| (text, separator, index))
 }
 
 impl Sheet {
@@ -51,21 +72,8 @@ impl Sheet {
             Some(line) => format!("line {line} is not UTF-8: save the file as CSV UTF-8, or as XLSX"),
             None => fault.reason,
         })?;
-        // The headings are the row with the most known ones, and among equals the first with the most cells.
-        let mut best: Option<((usize, usize), &Text, char, usize)> = None;
-        for text in &texts {
-            for separator in Text::SEPARATORS {
-                for (index, (_, cells)) in text.rows(separator).take(TITLE_ROW_COUNT_MAX).enumerate() {
-                    let cells = cells.unwrap_or_default();
-                    let known = cells.iter().filter(|it| is_known(it)).count();
-                    let score = (known, cells.iter().filter(|it| !it.is_empty()).count());
-                    if best.is_none_or(|(best, ..)| score > best) {
-                        best = Some((score, text, separator, index));
-                    }
-                }
-            }
-        }
-        let (_, text, separator, index) = best.ok_or("the file is empty")?;
+        let known_count = |cells: &[String]| cells.iter().filter(|it| is_known(it)).count();
+        let (text, separator, index) = find_headings(&texts, known_count).ok_or("the file is empty")?;
         let mut rows = text.rows(separator).skip(index);
         let (heading_row, headings) = rows.next().ok_or("the file is empty")?;
         let mut headings = headings?;

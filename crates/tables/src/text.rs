@@ -50,7 +50,7 @@ impl Text {
     /// Reads a file as [`Text::open`] does, but a workbook gives one text for each sheet.
     pub fn open_sheets(path: &Path, encoding: Option<&'static Encoding>) -> Result<Vec<Self>, Fault> {
         let name = path.display().to_string();
-        match File::open(path).and_then(limited) {
+        match File::open(path).and_then(|it| limited(it, BYTES_MAX)) {
             Ok(bytes) => Self::sheets_of(&name, &bytes, encoding),
             Err(error) => Err(Fault { file: name, line: None, reason: format!("cannot be read: {error}") }),
         }
@@ -67,9 +67,19 @@ impl Text {
         bytes: &[u8],
         encoding: Option<&'static Encoding>,
     ) -> Result<Vec<Self>, Fault> {
+        Self::sheets_within(BYTES_MAX, name, bytes, encoding)
+    }
+
+    /// As [`Text::sheets_of`], for a file that may unpack to at most `bytes_max`.
+    pub fn sheets_within(
+        bytes_max: usize,
+        name: &str,
+        bytes: &[u8],
+        encoding: Option<&'static Encoding>,
+    ) -> Result<Vec<Self>, Fault> {
         let fault = |(line, reason): DecodeError| Fault { file: name.to_owned(), line, reason };
         let single = |text| vec![Self { name: name.to_owned(), text: plain(text), has_siblings: false }];
-        let bytes = unpacked(bytes).map_err(fault)?;
+        let bytes = unpacked(bytes, bytes_max).map_err(fault)?;
         if !workbook::may_be_workbook(&bytes) {
             return decoded(&bytes, encoding).map(single).map_err(fault);
         }
@@ -103,23 +113,23 @@ impl Text {
 
 type DecodeError = (Option<usize>, String);
 
-fn limited(from: impl Read) -> std::io::Result<Vec<u8>> {
+fn limited(from: impl Read, bytes_max: usize) -> std::io::Result<Vec<u8>> {
     let mut bytes = Vec::new();
-    from.take(BYTES_MAX as u64 + 1).read_to_end(&mut bytes)?;
+    from.take(bytes_max as u64 + 1).read_to_end(&mut bytes)?;
     Ok(bytes)
 }
 
-fn unpacked(bytes: &[u8]) -> Result<Cow<'_, [u8]>, DecodeError> {
+fn unpacked(bytes: &[u8], bytes_max: usize) -> Result<Cow<'_, [u8]>, DecodeError> {
     let mut bytes = Cow::Borrowed(bytes);
     if bytes.starts_with(&[0x1f, 0x8b]) {
-        let unpacked = limited(MultiGzDecoder::new(&*bytes));
+        let unpacked = limited(MultiGzDecoder::new(&*bytes), bytes_max);
         let damaged = |error: std::io::Error| -> DecodeError {
             (None, format!("the compressed file is damaged or incomplete: {error}"))
         };
         bytes = unpacked.map_err(damaged)?.into();
     }
-    if bytes.len() > BYTES_MAX {
-        return Err((None, format!("this has more than {} MB: split it", BYTES_MAX / 1_000_000)));
+    if bytes.len() > bytes_max {
+        return Err((None, format!("this has more than {} MB: split it", bytes_max / 1_000_000)));
     }
     match OTHER_KINDS.iter().find(|(begins, _)| bytes.starts_with(begins)) {
         Some((_, reason)) => Err((None, (*reason).to_owned())),

@@ -4,7 +4,8 @@ use std::path::PathBuf;
 
 use clap::Args;
 use jiff::tz::TimeZone;
-use trunkline_replay::cdr::{CallRecords, ColumnMapping, DurationFormat, Options, RepeatedHour};
+use trunkline_replay::cdr::{CallRecords, ColumnMapping, Options, RepeatedHour};
+use trunkline_tables::duration::DurationFormat;
 use trunkline_tables::notation::{DateOrder, DecimalMark, Notation};
 use trunkline_tables::text::{Text, encoding};
 
@@ -50,6 +51,10 @@ impl NotationArgs {
 }
 
 impl CdrArgs {
+    pub(crate) fn notation(&self) -> Notation {
+        self.notation.notation()
+    }
+
     /// Opens the files; a workbook gives a text for each sheet.
     pub(crate) fn open(&self, paths: &[PathBuf]) -> Result<Vec<Text>, Failure> {
         let encoding = self.notation.encoding.and_then(encoding);
@@ -82,11 +87,11 @@ fn known_encoding(name: &str) -> Result<&'static str, String> {
 }
 
 fn date_order(text: &str) -> Result<DateOrder, String> {
-    choice(text, &[("dmy", DateOrder::Dmy), ("mdy", DateOrder::Mdy), ("ymd", DateOrder::Ymd)])
+    choice(text, &DateOrder::NAMES)
 }
 
 fn decimal_mark(text: &str) -> Result<DecimalMark, String> {
-    choice(text, &[("point", DecimalMark::Point), ("comma", DecimalMark::Comma)])
+    choice(text, &DecimalMark::NAMES)
 }
 
 fn duration_format(text: &str) -> Result<DurationFormat, String> {
@@ -97,7 +102,7 @@ fn repeated_hour(text: &str) -> Result<RepeatedHour, String> {
     choice(text, &[("first", RepeatedHour::First), ("second", RepeatedHour::Second)])
 }
 
-fn choice<T: Copy>(text: &str, choices: &[(&str, T)]) -> Result<T, String> {
+pub(crate) fn choice<T: Copy>(text: &str, choices: &[(&str, T)]) -> Result<T, String> {
     let chosen = choices.iter().find(|(name, _)| name.eq_ignore_ascii_case(text)).map(|(_, it)| *it);
     chosen.ok_or_else(|| {
         format!("expected {}", choices.iter().map(|(name, _)| *name).collect::<Vec<_>>().join(" or "))

@@ -3,8 +3,8 @@
 use std::collections::BTreeMap;
 use std::str::FromStr;
 
-use super::DurationFormat;
 use super::formats::Format;
+use trunkline_tables::duration::{Unit, split_unit, unit};
 use trunkline_tables::rows::{Field, bare};
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
@@ -92,25 +92,6 @@ const COMMON: Names = &[
     (Column::Direction, "direction call_direction"),
 ];
 
-/// What a column's name says about its values.
-#[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub(super) enum Unit {
-    /// So many milliseconds.
-    Millis(i64),
-    Clock(DurationFormat),
-    Utc,
-}
-
-const UNITS: [(&str, Unit); 7] = [
-    ("s sec secs second seconds sek sekunden hhmmss hmmss", Unit::Millis(1_000)),
-    ("ms msec millis milliseconds", Unit::Millis(1)),
-    ("min mins minute minutes minuten", Unit::Millis(60_000)),
-    ("h hours stunden", Unit::Millis(3_600_000)),
-    ("mmss mss", Unit::Clock(DurationFormat::MinutesSeconds)),
-    ("hhmm hmm", Unit::Clock(DurationFormat::HoursMinutes)),
-    ("utc gmt", Unit::Utc),
-];
-
 /// `--column talk=Gesprächsdauer`: a column's meaning and its name in the header.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct ColumnMapping {
@@ -159,6 +140,11 @@ impl FromStr for ColumnMapping {
 }
 
 impl ColumnMapping {
+    /// Whether it says that each row has a call of its own.
+    pub(super) fn names_calls(&self) -> bool {
+        self.column == Column::CallId && !self.header.is_empty()
+    }
+
     pub(super) fn place_in(&self, names: &[String]) -> Option<usize> {
         let exact = names.iter().position(|it| *it == self.header);
         let alike = || names.iter().position(|it| bare(it) == bare(&self.header));
@@ -271,23 +257,5 @@ impl Header {
         if let Some(places) = self.places.remove(&Column::AnsweredAt) {
             self.places.entry(Column::Outcome).or_insert(places);
         }
-    }
-}
-
-fn unit(word: &str) -> Option<Unit> {
-    UNITS.iter().find(|(words, _)| words.split(' ').any(|it| it == word)).map(|(_, unit)| *unit)
-}
-
-/// Splits `Talk time (min)`, `talk_in_s` or `talkSeconds` into the bare name and the unit.
-fn split_unit(name: &str) -> (String, Option<Unit>) {
-    let last_word = || {
-        let capital = name.rfind(char::is_uppercase);
-        capital.filter(|at| name[..*at].ends_with(char::is_lowercase))
-    };
-    let at = name.find(['(', '[']).or_else(|| name.rfind([' ', '_'])).or_else(last_word).unwrap_or(0);
-    let (stem, suffix) = (&name[..at], bare(&name[at..]));
-    match unit(&suffix).or_else(|| unit(suffix.strip_prefix("in")?)) {
-        Some(unit) => (bare(stem.trim_end_matches(" in").trim_end_matches("_in")), Some(unit)),
-        None => (bare(name), None),
     }
 }

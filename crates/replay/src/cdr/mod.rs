@@ -23,6 +23,7 @@ pub use self::call::{Attendance, Call, Handling, Outcome, Segment};
 pub use self::columns::ColumnMapping;
 pub use self::report::RowReport;
 use self::table::{Recognized, Tables};
+use trunkline_tables::duration::DurationFormat;
 use trunkline_tables::fault::Fault;
 use trunkline_tables::notation::Notation;
 use trunkline_tables::text::Text;
@@ -40,15 +41,6 @@ pub struct Options {
     /// Which instant a time means that occurs twice when daylight saving time ends.
     pub repeated_hour: Option<RepeatedHour>,
     pub columns: Vec<ColumnMapping>,
-}
-
-/// The units of a duration of two numbers.
-#[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub enum DurationFormat {
-    /// `2:30` is 150 seconds.
-    MinutesSeconds,
-    /// `2:30` is 150 minutes.
-    HoursMinutes,
 }
 
 /// One of the two occurrences of the hour in which daylight saving time ends.

@@ -6,13 +6,14 @@ use jiff::civil::{Date, DateTime};
 use jiff::tz::TimeZone;
 use trunkline_model::vocabulary::{Millis, Timestamp};
 
+use super::Options;
 use super::call::{Handling, Outcome, Segment};
-use super::columns::{Column, Header, Unit};
-use super::{DurationFormat, Options};
+use super::columns::{Column, Header};
 use trunkline_tables::datetime::{Moment, moment};
+use trunkline_tables::duration::{Unit, duration};
 use trunkline_tables::notation::Notation;
 use trunkline_tables::rows::Field;
-use trunkline_tables::values::{RowError, SECONDS_MAX, clock, span};
+use trunkline_tables::values::RowError;
 
 /// From 1980 to 2100. Outside of it a number in a time column is something else, such as a duration.
 const PLAUSIBLE: std::ops::Range<Timestamp> = Timestamp(315_532_800_000)..Timestamp(4_102_444_800_000);
@@ -107,31 +108,8 @@ impl Row<'_> {
 
     pub(super) fn duration(&self, column: Column) -> Result<Option<Millis>, RowError> {
         let Some((place, text)) = self.cell(column) else { return Ok(None) };
-        let (unit_ms, format) = match self.header.unit(place) {
-            Some(Unit::Millis(unit_ms)) => (unit_ms, self.options.duration_format),
-            Some(Unit::Clock(format)) => (1_000, Some(format)),
-            Some(Unit::Utc) | None => (1_000, self.options.duration_format),
-        };
-        let what = &self.header.names[place];
-        let length = if text.contains(':') {
-            clock_duration(what, text, format)?
-        } else if text.ends_with(char::is_alphabetic) {
-            worded_duration(what, text, self.notation)?
-        } else if unit_ms == 1_000 && text.len() > 7 && (text.starts_with("0.0") || text.starts_with("0,0")) {
-            let length = span(what, text, 86_400_000, self.notation)?;
-            if length.is_some_and(|it| it > Millis::ZERO) {
-                return Err(RowError::TwoMeanings(format!(
-                    "{what}: `{text}` can be seconds or a spreadsheet's fraction of a day: format the column as H:MM:SS"
-                )));
-            }
-            length
-        } else {
-            span(what, text, unit_ms, self.notation)?
-        };
-        let length = length.filter(|it| *it <= Millis::from_secs(SECONDS_MAX));
-        length
-            .map(Some)
-            .ok_or_else(|| RowError::Unread(format!("{what}: expected seconds or H:MM:SS, found `{text}`")))
+        let (what, unit) = (&self.header.names[place], self.header.unit(place));
+        duration(what, text, unit, self.options.duration_format, self.notation).map(Some)
     }
 
     /// Reads all times and durations. `created_at` is when the call began, if its id tells that.
@@ -202,53 +180,4 @@ impl Timing {
 
 fn no_time() -> RowError {
     RowError::Unread("the time of the call is empty".to_owned())
-}
-
-/// `1:02:03`, `26:00:00.5`, or `2:30` in a known format.
-fn clock_duration(
-    what: &str,
-    text: &str,
-    format: Option<DurationFormat>,
-) -> Result<Option<Millis>, RowError> {
-    // A spreadsheet may show a minute as 12:01:00 AM.
-    if text.ends_with(['M', 'm']) {
-        return clock(what, text).map(Some);
-    }
-    let (whole, fraction) = text.split_once(['.', ',']).unwrap_or((text, ""));
-    let parts: Option<Vec<i64>> = whole.split(':').map(|it| it.parse::<u32>().ok().map(i64::from)).collect();
-    let Ok(ms) = format!("{fraction:0<3.3}").parse::<u16>() else { return Ok(None) };
-    let format = if fraction.is_empty() { format } else { Some(DurationFormat::MinutesSeconds) };
-    let seconds = match (parts.as_deref(), format) {
-        (Some(&[hours, minutes @ ..60, seconds @ ..60]), _) => hours * 3_600 + minutes * 60 + seconds,
-        (Some(&[0, 0]), _) => 0,
-        (Some(&[minutes, seconds @ ..60]), Some(DurationFormat::MinutesSeconds)) => minutes * 60 + seconds,
-        (Some(&[hours, minutes @ ..60]), Some(DurationFormat::HoursMinutes)) => hours * 3_600 + minutes * 60,
-        (Some(&[_, ..60]), None) => {
-            return Err(RowError::TwoMeanings(format!(
-                "{what}: `{text}` can be minutes and seconds, or hours and minutes: pass --duration-format mm:ss or hh:mm"
-            )));
-        }
-        _ => return Ok(None),
-    };
-    Ok(Some(Millis(seconds * 1_000 + i64::from(ms))))
-}
-
-/// `90 s`, `1h 2m 3s` or `PT1M30S`.
-fn worded_duration(what: &str, text: &str, notation: Notation) -> Result<Option<Millis>, RowError> {
-    let compact = text.to_lowercase().replace(' ', "");
-    let (mut rest, mut total) = (compact.strip_prefix("pt").unwrap_or(&compact), None);
-    while !rest.is_empty() {
-        let (number, after) = rest.split_at(rest.find(char::is_alphabetic).unwrap_or(rest.len()));
-        let (unit, after) = after.split_at(after.find(|it: char| !it.is_alphabetic()).unwrap_or(after.len()));
-        let unit_ms = match unit {
-            "ms" => 1,
-            "s" | "sec" | "secs" | "second" | "seconds" => 1_000,
-            "m" | "min" | "mins" | "minute" | "minutes" => 60_000,
-            "h" | "hr" | "hrs" | "hour" | "hours" => 3_600_000,
-            _ => return Ok(None),
-        };
-        let Some(part) = span(what, number, unit_ms, notation)? else { return Ok(None) };
-        (rest, total) = (after, Some(total.unwrap_or(Millis::ZERO) + part));
-    }
-    Ok(total)
 }

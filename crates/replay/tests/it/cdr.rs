@@ -3,7 +3,8 @@
 use jiff::tz::TimeZone;
 use rust_xlsxwriter::{ExcelDateTime, Format, Workbook};
 use trunkline_model::vocabulary::Millis;
-use trunkline_replay::cdr::{Call, CallRecords, DurationFormat, Options, Outcome, RepeatedHour, Segment};
+use trunkline_replay::cdr::{Call, CallRecords, Options, Outcome, RepeatedHour, Segment};
+use trunkline_tables::duration::DurationFormat;
 use trunkline_tables::notation::{DateOrder, DecimalMark};
 use trunkline_tables::text::Text;
 
