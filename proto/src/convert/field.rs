@@ -3,11 +3,11 @@
 use trunkline_model::vocabulary::{
     AbsenceId, AdjustmentId, AgentId, ArticleId, AttemptId, CalendarId, CalibrationId, CallerDigest,
     CampaignId, CannedReplyId, Cell, CommandId, CompanyId, ContactId, ContestId, ContractId, Currency,
-    CustomerId, DefectId, DeviceId, DisputeId, Epoch, EvaluationId, EventId, ExamId, FlowId, FormId, InboxId,
-    InterpreterLineId, InvoiceId, ItemId, LeadId, LegId, ListId, MessageId, Millis, Money, NodeId, OfferId,
-    OperatorId, PhoneNumber, Position, ProposalId, QueueId, RuleSetId, ScorecardId, ScriptId, SellerId,
-    SessionId, SiteId, SkillId, StaffGroupId, SwapId, TeamId, ThreadId, Timestamp, TrialId, TrunkId, ViewId,
-    WebhookId, WorkRuleId,
+    CustomerId, DefectId, DeviceId, DisputeId, Epoch, EvaluationId, EventId, ExamId, FlowId, FormId,
+    ImportId, InboxId, InterpreterLineId, InvoiceId, ItemId, LeadId, LegId, ListId, MessageId, Millis, Money,
+    NodeId, OfferId, OperatorId, PhoneNumber, Position, ProposalId, QueueId, RuleSetId, ScorecardId,
+    ScriptId, SellerId, SessionId, SiteId, SkillId, StaffGroupId, SwapId, TeamId, ThreadId, Timestamp,
+    TrialId, TrunkId, ViewId, WebhookId, WorkRuleId,
 };
 
 use super::DecodeError;
@@ -96,7 +96,7 @@ ids!(
     WebhookId,
     InterpreterLineId
 );
-ids!(AdjustmentId, ArticleId, CustomerId, MessageId, ThreadId);
+ids!(AdjustmentId, ArticleId, CustomerId, ImportId, MessageId, ThreadId);
 ids!(
     AbsenceId,
     AttemptId,
@@ -133,7 +133,7 @@ macro_rules! as_they_are {
     )*};
 }
 
-as_they_are!(bool, i32, Option<i32>, i64, u32, u64, String, Vec<String>);
+as_they_are!(bool, i32, Option<i32>, i64, u32, u64, String, Vec<String>, Vec<u32>, Vec<i64>);
 
 macro_rules! newtypes {
     ($($core:ident($number:ty)),*) => {$(

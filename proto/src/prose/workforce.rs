@@ -10,7 +10,17 @@ pub(super) fn workforce(fact: &Fact) -> String {
             let what = if it.promotion { "promotion" } else { "adjustment" };
             format!("{what} of {} from {} to {}: {}", short(&it.company_id), it.from, it.to, it.kind.as_str())
         }
-        Fact::AdjustmentWithdrawn { .. } => "withdrawn".to_owned(),
+        Fact::AdjustmentWithdrawn { .. } | Fact::IntervalImportWithdrawn { .. } => "withdrawn".to_owned(),
+        Fact::IntervalsStaged { company_id, days, .. } => {
+            format!("staged for {}, days of queues: {}", short(company_id), days.len())
+        }
+        Fact::IntervalsImported { interval_import: it } => {
+            let (kind, company) = (it.kind.as_str(), short(&it.company_id));
+            format!(
+                "{kind} of {company} from {} to {}, contacts: {}",
+                it.first_date, it.last_date, it.contact_count
+            )
+        }
         Fact::RosterDrafted { week, shifts, .. } => {
             format!("week of {week} drafted, shifts: {}", shifts.len())
         }

@@ -1,7 +1,8 @@
 //! The form that parts of facts have in snapshots and stores.
 
 use super::workforce::{
-    AdjustmentKind, ExcuseReason, ForecastAdjustment, PlannedActivity, PlannedKind, RequestStatus, Shift,
+    AdjustmentKind, ExcuseReason, ForecastAdjustment, ImportedDay, IntervalImport, IntervalImportKind,
+    PlannedActivity, PlannedKind, RequestStatus, Shift,
 };
 use super::{
     About, Activity, ArticleProperties, CaseHandling, CaseStatus, CaseWorkReason, DeliveryStatus,
@@ -16,6 +17,8 @@ crate::saved_records! {
     ForecastAdjustment {
         adjustment_id, company_id, queue_ids, from, to, kind, factor_basis_points, contact_count, handle_ms, promotion, reason, author
     }
+    ImportedDay { queue_id, date, daily, first_quarter_number, contact_hundredths, handle_ms }
+    IntervalImport { import_id, company_id, kind, file_name, queue_ids, first_date, last_date, contact_count, author }
     WayOut { reason, to }
     CaseHandling { owner_agent_id, snoozed_until, tag_digests }
     ArticleProperties { title, language, keywords, publish_at, expires_at, archived, news }
@@ -41,6 +44,7 @@ crate::saved_choices! {
     RequestStatus { Requested, Accepted, Approved, Declined, Withdrawn }
     ExcuseReason { Technical, OtherWork, Personal }
     AdjustmentKind { Factor, Extra, Total, Exclusion }
+    IntervalImportKind { History, ClientForecast }
     MessageKind { Customer, Automatic, Bulk, Agent, Bot, Receipt, Note, Forward, Spam, Copy, Imported, ImportedReply }
     DeliveryStatus { Queued, Sending, Unconfirmed, Sent, Failed, Delivered, Read }
     CaseStatus { Open, Waiting, Solved, Closed }

@@ -172,6 +172,8 @@ ids! {
     /// What a contact goes through on arrival.
     FlowId "flw";
     FormId "frm";
+    /// An imported file of volumes by interval.
+    ImportId "imp";
     /// A company's web chat, mailbox, messenger account or SMS number.
     InboxId "inb";
     /// A telephone interpreting service.

@@ -1,15 +1,15 @@
 //! Converts the facts of the workforce log.
 
 use trunkline_model::facts::workforce::{
-    AdjustmentKind, ExcuseReason, ForecastAdjustment, PlannedActivity, PlannedKind, RequestStatus, Shift,
-    WorkforceFact,
+    AdjustmentKind, ExcuseReason, ForecastAdjustment, ImportedDay, IntervalImport, IntervalImportKind,
+    PlannedActivity, PlannedKind, RequestStatus, Shift, WorkforceFact,
 };
 
 use super::{DecodeError, Field, WireEnum};
 use crate::workforce::v1 as wire;
 
 facts! {
-    WorkforceFact as workforce_fact, body Workforce, schema version 1;
+    WorkforceFact as workforce_fact, body Workforce, schema version 2 by version_of;
     RosterDrafted { staff_group_id, week, shifts, seed_number, move_count, author }
     ShiftsChanged { staff_group_id, week, published, removed, added, author }
     RosterPublished { staff_group_id, week, author }
@@ -23,6 +23,18 @@ facts! {
     CalendarFeedChanged { agent_id, token_digest }
     ForecastAdjusted { adjustment }
     AdjustmentWithdrawn { adjustment_id, author }
+    IntervalsStaged { import_id, company_id, days }
+    IntervalsImported { interval_import }
+    IntervalImportWithdrawn { import_id, company_id, author }
+}
+
+fn version_of(fact: &WorkforceFact) -> u32 {
+    match fact {
+        WorkforceFact::IntervalsStaged { .. }
+        | WorkforceFact::IntervalsImported { .. }
+        | WorkforceFact::IntervalImportWithdrawn { .. } => 2,
+        _ => 1,
+    }
 }
 
 message!(Shift { agent_id, activities, pinned | from as from_ms, to as to_ms });
@@ -39,6 +51,42 @@ message!(ForecastAdjustment {
 });
 repeated!(ForecastAdjustment);
 values!(AdjustmentKind as wire::AdjustmentKind [Factor, Extra, Total, Exclusion]);
+
+message!(ImportedDay { queue_id, date, daily, first_quarter_number, contact_hundredths, handle_ms });
+repeated!(ImportedDay);
+message!(IntervalImport {
+    import_id,
+    company_id,
+    kind,
+    file_name,
+    queue_ids,
+    first_date,
+    last_date,
+    contact_count,
+    author
+});
+values!(IntervalImportKind as wire::IntervalImportKind [History, ClientForecast]);
+
+pub fn interval_import(import: &IntervalImport) -> Option<wire::IntervalImport> {
+    import.to_wire()
+}
+
+/// The kind of a wire number; `None` when it is unspecified or unknown.
+pub fn interval_import_kind(number: i32) -> Option<IntervalImportKind> {
+    WireEnum::from_number(number, "kind").ok()
+}
+
+pub fn imported_days(days: &[ImportedDay]) -> Vec<wire::ImportedDay> {
+    days.iter().filter_map(Field::to_wire).collect()
+}
+
+/// The days of a response.
+///
+/// # Errors
+/// When an id is malformed.
+pub fn read_imported_days(days: Vec<wire::ImportedDay>) -> Result<Vec<ImportedDay>, DecodeError> {
+    Field::from_wire(days, "days")
+}
 
 pub fn adjustments<'a>(
     all: impl IntoIterator<Item = &'a ForecastAdjustment>,

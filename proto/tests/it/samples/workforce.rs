@@ -1,6 +1,6 @@
 use trunkline_model::facts::workforce::{
-    AdjustmentKind, ExcuseReason, ForecastAdjustment, PlannedActivity, PlannedKind, RequestStatus, Shift,
-    WorkforceFact as Fact,
+    AdjustmentKind, ExcuseReason, ForecastAdjustment, ImportedDay, IntervalImport, IntervalImportKind,
+    PlannedActivity, PlannedKind, RequestStatus, Shift, WorkforceFact as Fact,
 };
 use trunkline_model::vocabulary::{Millis, Timestamp};
 
@@ -12,6 +12,17 @@ fn shift(agent: &str) -> Shift {
     let pause = PlannedActivity { from: ONE, to: Timestamp(ONE.0 + 900_000), kind: PlannedKind::Break };
     let to = Timestamp(NOON.0 + 14_400_000);
     Shift { agent_id: id(agent), from: NOON, to, activities: vec![pause], pinned: true }
+}
+
+fn imported_day(daily: bool, first_quarter_number: u32, contact_hundredths: &[u32]) -> ImportedDay {
+    ImportedDay {
+        queue_id: id("que_aurora"),
+        date: "2026-03-02".to_owned(),
+        daily,
+        first_quarter_number,
+        contact_hundredths: contact_hundredths.to_vec(),
+        handle_ms: vec![240_000; contact_hundredths.len()],
+    }
 }
 
 pub fn workforce() -> Vec<Sample<Fact>> {
@@ -38,6 +49,41 @@ pub fn workforce() -> Vec<Sample<Fact>> {
             "promotion of cmp_aurora from 1970-01-01T00:00:00.000Z to 1970-01-02T00:00:00.000Z: extra",
         ),
         ("", Fact::AdjustmentWithdrawn { adjustment_id: id("adj_sale"), author: author() }, "withdrawn"),
+        (
+            "",
+            Fact::IntervalsStaged {
+                import_id: id("imp_march"),
+                company_id: id("cmp_aurora"),
+                days: vec![imported_day(false, 32, &[1_250, 1_400]), imported_day(true, 0, &[80_000])],
+            },
+            "staged for cmp_aurora, days of queues: 2",
+        ),
+        (
+            "",
+            Fact::IntervalsImported {
+                interval_import: IntervalImport {
+                    import_id: id("imp_march"),
+                    company_id: id("cmp_aurora"),
+                    kind: IntervalImportKind::ClientForecast,
+                    file_name: "march.xlsx".to_owned(),
+                    queue_ids: vec![id("que_aurora")],
+                    first_date: week(),
+                    last_date: "2026-03-31".to_owned(),
+                    contact_count: 24_000,
+                    author: author(),
+                },
+            },
+            "client_forecast of cmp_aurora from 2026-03-02 to 2026-03-31, contacts: 24000",
+        ),
+        (
+            "",
+            Fact::IntervalImportWithdrawn {
+                import_id: id("imp_march"),
+                company_id: id("cmp_aurora"),
+                author: author(),
+            },
+            "withdrawn",
+        ),
         (
             "",
             Fact::RosterDrafted {

@@ -2,13 +2,17 @@
 //! the solver.
 
 mod forecast;
+mod intervals;
 mod shift;
 
 pub use forecast::{AdjustmentKind, ForecastAdjustment};
+pub use intervals::{ImportedDay, IntervalImport, IntervalImportKind};
 pub use shift::*;
 
 use super::LogFact;
-use crate::vocabulary::{AbsenceId, AdjustmentId, AgentId, LogName, StaffGroupId, SwapId, Timestamp};
+use crate::vocabulary::{
+    AbsenceId, AdjustmentId, AgentId, CompanyId, ImportId, LogName, StaffGroupId, SwapId, Timestamp,
+};
 
 facts! {
     /// A fact about a forecast, a roster or an agent's request.
@@ -48,6 +52,10 @@ facts! {
         /// A planner adjusted a forecast, or a client announced a promotion.
         ForecastAdjusted { adjustment: ForecastAdjustment },
         AdjustmentWithdrawn { adjustment_id: AdjustmentId, author: String },
+        /// Some days of an import were stored. They count once `IntervalsImported` follows.
+        IntervalsStaged { import_id: ImportId, company_id: CompanyId, days: Vec<ImportedDay> },
+        IntervalsImported { interval_import: IntervalImport },
+        IntervalImportWithdrawn { import_id: ImportId, company_id: CompanyId, author: String },
     }
 }
 
@@ -62,6 +70,10 @@ impl LogFact for WorkforceFact {
         match self {
             Self::ForecastAdjusted { adjustment } => adjustment.adjustment_id.to_string(),
             Self::AdjustmentWithdrawn { adjustment_id, .. } => adjustment_id.to_string(),
+            Self::IntervalsImported { interval_import } => interval_import.import_id.to_string(),
+            Self::IntervalsStaged { import_id, .. } | Self::IntervalImportWithdrawn { import_id, .. } => {
+                import_id.to_string()
+            }
             Self::RosterDrafted { staff_group_id, .. }
             | Self::ShiftsChanged { staff_group_id, .. }
             | Self::RosterPublished { staff_group_id, .. }

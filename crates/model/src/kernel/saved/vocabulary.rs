@@ -48,6 +48,7 @@ ids!(
     EvaluationId,
     ExamId,
     FormId,
+    ImportId,
     LeadId,
     ListId,
     ProposalId,
