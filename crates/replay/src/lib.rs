@@ -10,6 +10,7 @@
 //! [`what_if`] plays a roster with the operator's own definitions, and prices it.
 //!
 //! [`cdr`] reads the CDRs of other products, [`import`] turns them into facts, and [`costs`] reads what is passed on to clients.
+//! [`volumes`] reads their interval reports.
 
 mod agents;
 pub mod bank;
@@ -28,6 +29,7 @@ pub mod queue_log;
 pub mod random;
 mod sampling;
 pub mod strategy;
+pub mod volumes;
 pub mod what_if;
 
 pub use day::{Agent, Call, Day, End, Queue, Shift, play, play_and_tell};

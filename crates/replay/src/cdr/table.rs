@@ -4,13 +4,14 @@ use std::cell::Cell;
 use std::collections::{BTreeMap, BTreeSet, HashMap};
 use std::hash::{DefaultHasher, Hash, Hasher};
 
-use super::columns::{Column, Header};
+use super::columns::{Column, ColumnMapping, Header};
 use super::documents::{Record, flatten};
 use super::formats::{Format, is_yes_or_no, unknown_outcome};
 use super::legs::Leg;
 use super::row::Row;
 use super::{CallRecords, Options, RowReport};
 use crate::files::says_something;
+use crate::volumes::IntervalReport;
 use trunkline_tables::fault::Fault;
 use trunkline_tables::notation::{Evidence, Notation};
 use trunkline_tables::rows::{Field, Rows, SEPARATORS};
@@ -20,6 +21,10 @@ use trunkline_tables::values::RowError;
 /// The header is within this many lines of the beginning of a file.
 const TITLES_MAX: usize = 100;
 const NAMES_MAX: usize = 60;
+/// So many calls in a row do not begin on multiples of five minutes by chance.
+const INTERVAL_COUNT_MIN: usize = 48;
+const INTERVALS: &str = "this is an interval report, with many calls in each row: import it on the page Forecast, or read it with \
+                         `trunkline forecast`";
 
 /// Whether a file is a table of calls.
 pub(super) enum Recognized {
@@ -75,6 +80,13 @@ impl<'a> Tables<'a> {
                 return Err(no_table(file, Some((1, header))));
             }
             return self.read_rows(file, header, true, rows.into_iter(), records);
+        }
+        if !self.options.columns.iter().any(ColumnMapping::names_calls) && IntervalReport::recognizes(file) {
+            return Ok(Recognized::No(Fault {
+                file: file.name.clone(),
+                line: None,
+                reason: INTERVALS.to_owned(),
+            }));
         }
         let (mut place, mut title_count) = (Rows::new(&file.text, SEPARATORS[0]), 0);
         let mut nearest: Option<(usize, Header)> = None;
@@ -132,6 +144,7 @@ impl<'a> Tables<'a> {
         let mut unused = self.announce(file, &header, report);
         let (refused_before, read_before) =
             (report.refused.len(), report.used_count + report.duplicate_count);
+        let first_leg = self.legs.len();
         let (mut state, has_local_time) = (FileState::default(), Cell::new(false));
         for (nth, (line, fields)) in rows.enumerate() {
             let fields = match fields {
@@ -173,6 +186,12 @@ impl<'a> Tables<'a> {
                 reason: format!("{}; no other line can be read either", first.reason),
                 ..first.clone()
             });
+        }
+        if !unused.is_empty() && are_intervals(&header, &self.legs[first_leg..]) {
+            let reason = format!(
+                "{INTERVALS} --interval-column offered=HEADER. If each row is one call, pass --column call_id=HEADER"
+            );
+            return Err(Fault { file: file.name.clone(), line: None, reason });
         }
         state.notes().iter().for_each(|note| report.note(&file.name, note));
         records.has_local_times |= has_local_time.get();
@@ -284,6 +303,20 @@ impl FileState {
         }
         notes
     }
+}
+
+/// Whether rows without a call, caller or agent all begin on the grid of intervals, each queue's once. A column whose heading is
+/// not known then has their counts.
+fn are_intervals(header: &Header, legs: &[Leg]) -> bool {
+    let mut starts = BTreeSet::new();
+    let mut is_interval = |it: &Leg| {
+        let at = it.segment.queued_at.0;
+        at % 300_000 == 0 && starts.insert((it.segment.queue.clone(), at))
+    };
+    header.format == Format::Generic
+        && ![Column::CallId, Column::Caller, Column::Agent].into_iter().any(|it| header.has(it))
+        && legs.len() >= INTERVAL_COUNT_MIN
+        && legs.iter().all(&mut is_interval)
 }
 
 /// Refuses a row that is cut off, or whose values have moved because one contains the separator.

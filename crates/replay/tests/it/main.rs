@@ -11,3 +11,4 @@ mod import;
 mod queue_log;
 mod tariffs;
 mod theory;
+mod volumes;
