@@ -323,6 +323,10 @@ const TABLE: &[(&str, &[Row])] = &[
         ]),
         (&[Gateway, Reporting], &["ListAdjustments"]),
     ]),
+    ("trunkline.workforce.v1.IntervalImportService", &[
+        (&[Gateway], &["PlanIntervalImport", "ImportIntervals", "ListIntervalImports", "WithdrawIntervalImport"]),
+        (&[Reporting], &["GetImportedHistory"]),
+    ]),
     ("trunkline.workforce.v1.WhatIfService", &[(&[Gateway], &["RunWhatIf", "PriceWhatIf", "GetSharingSaving"])]),
     ("trunkline.reporting.v1.IntradayService", &[
         (&[Gateway], &["GetIntraday", "ListAbandonedContacts", "GetTodayFigures", "GetContactParties"]),

@@ -139,7 +139,7 @@ mod tests {
              SettingsChange.json SettingsChange.previous_json PreviewFormRequest.json IncludedFile.path \
              FinishMailboxSignInRequest StartMailboxSignInRequest StartMailImportRequest PlanCustomerImportRequest \
              ArticleProperties ImportArticleRequest PreviewArticleRequest SaveArticleRequest PreviewPromptRequest \
-             SampleValue",
+             SampleValue IntervalFile QueueMapping",
         ),
         (
             "a date, or the name of something that is defined",

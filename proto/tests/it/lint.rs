@@ -86,6 +86,8 @@ const NOT_SENSITIVE: &[(&str, &str)] = &[
     ("trunkline.billing.v1.GetRunningInvoiceResponse.company_name", "a company, not a person"),
     ("trunkline.billing.v1.DownloadInvoiceResponse.file_name", "says number and form of a document"),
     ("trunkline.workforce.v1.DownloadRosterResponse.file_name", "says staff group and week"),
+    ("trunkline.workforce.v1.IntervalFile.file_name", "a table of counts"),
+    ("trunkline.workforce.v1.IntervalImport.file_name", "a table of counts"),
     ("trunkline.billing.v1.Invoice.buyer_name", "a company, not a person"),
     ("trunkline.billing.v1.Invoice.number", "of a document"),
     ("trunkline.billing.v1.Invoice.seller_name", "a company, not a person"),

@@ -39,8 +39,8 @@ const NOUNS: [(IdKind, &[&str]); 12] = [
 #[rustfmt::skip]
 const COMPANY_RECORDS: &[&str] = &[
     "adjustment", "article", "attempt", "calendar", "calibration", "canned_reply", "contest", "contract", "credit_note", "customer",
-    "defect", "dispute", "evaluation", "event", "exam", "export", "file", "flow", "form", "inbox", "invoice", "item", "lead", "leg", "line", "list",
-    "message", "proposal", "schedule", "script", "sip_call", "trial", "upload",
+    "defect", "dispute", "evaluation", "event", "exam", "export", "file", "flow", "form", "import", "inbox", "invoice", "item", "lead", "leg",
+    "line", "list", "message", "proposal", "schedule", "script", "sip_call", "trial", "upload",
 ];
 /// These count only without a role: the gateway does not check them.
 #[rustfmt::skip]

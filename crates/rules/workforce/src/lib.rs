@@ -11,6 +11,7 @@ pub fn fold(rows: &mut dyn RowsMut, Recorded { meta, fact }: &Recorded<Workforce
     write(rows, &format!("sequence/{}", meta.stream), &meta.sequence);
     roster::fold(rows, fact, meta.occurred_at);
     forecast::Adjustments::fold(rows, fact, meta.occurred_at);
+    forecast::Imports::fold(rows, fact, meta.occurred_at);
 }
 
 /// The number of a stream's last fact; zero before the first.

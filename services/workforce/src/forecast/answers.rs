@@ -14,6 +14,10 @@ fn hundredths(contacts: f64) -> u64 {
     (contacts * 100.0).round() as u64
 }
 
+fn basis_points(share: f64) -> f64 {
+    (share * 10_000.0).round()
+}
+
 pub(super) fn forecast(
     company: &CompanyForecaster,
     queue_ids: &[QueueId],
@@ -31,7 +35,15 @@ pub(super) fn forecast(
             interrupted: it.interrupted,
         })
     });
+    let shifts = company.selected(queue_ids).flat_map(|(queue_id, _)| {
+        run.level_shifts(queue_id).iter().map(move |it| api::LevelShift {
+            date: it.date.to_string(),
+            queue_id: queue_id.to_string(),
+            factor_basis_points: basis_points(it.factor) as u32,
+        })
+    });
     api::GetForecastResponse {
+        level_shifts: shifts.collect(),
         days: days.iter().map(|it| day(company, queue_ids, it, now)).collect(),
         short_histories: short_histories(company, queue_ids, &days, now),
         history_day_count_min: HISTORY_DAY_COUNT_MIN.unsigned_abs(),
@@ -66,6 +78,7 @@ fn day(
 ) -> api::ForecastDay {
     let (total, offered, over_count) = (day.total(), company.offered(day, queue_ids), day.over_count(now));
     let updates = day.date == local_slot(now, &company.zone).0 && !day.queues.is_empty();
+    let client = Some(company.client_day(day.date, queue_ids)).filter(|it| !it.day.queues.is_empty());
     let interval = |(nth, (at, _)): (usize, &(Timestamp, usize))| {
         let it = day.quarter(nth);
         api::ForecastInterval {
@@ -76,6 +89,10 @@ fn day(
             updated_hundredths: (updates && nth >= over_count).then(|| hundredths(it.updated)),
             offered_count: (*at <= now).then_some(offered[nth]),
             handle_ms: it.handle_ms.round() as i64,
+            client_forecast_hundredths: client
+                .as_ref()
+                .filter(|it| !it.daily)
+                .map(|it| hundredths(it.day.quarter(nth).mean)),
         }
     };
     let intervals: Vec<_> = day.quarters.iter().enumerate().map(interval).collect();
@@ -96,11 +113,12 @@ fn day(
         offered_count: offered.iter().sum(),
         handle_ms: total.handle_ms.round() as i64,
         intervals,
+        client_forecast_hundredths: client.map(|it| hundredths(it.day.total().mean)),
+        season_basis_points: day.season().map_or(0, |it| basis_points(it) as u32),
     }
 }
 
 pub(super) fn accuracy(it: &Accuracy) -> api::ForecastAccuracy {
-    let basis_points = |share: f64| (share * 10_000.0).round();
     api::ForecastAccuracy {
         lead_day_count: it.lead.unsigned_abs(),
         day_count: it.day_count,
@@ -110,6 +128,8 @@ pub(super) fn accuracy(it: &Accuracy) -> api::ForecastAccuracy {
         bias_basis_points: basis_points(it.days.bias()) as i32,
         in_range_day_count: it.in_range_count,
         handle_wape_basis_points: basis_points(it.handle.wape()) as u32,
+        half_hourly_day_count: it.half_hourly_count,
+        handle_day_count: it.handle_count,
     }
 }
 

@@ -25,7 +25,7 @@ use crate::service::Context;
 
 /// The days of a request by default, and at most.
 const DAY_COUNTS: (u32, u32) = (7, 42);
-const AUTHOR_LEN_MAX: usize = 256;
+pub(super) const AUTHOR_LEN_MAX: usize = 256;
 
 pub(crate) struct ForecastApi(pub Context);
 
@@ -69,12 +69,15 @@ impl ForecastService for ForecastApi {
         let longest_lead = SCORED_LEADS.into_iter().max().unwrap_or_default();
         let company = forecaster(&self.0, &company_id, scored.widened(longest_lead)).await?;
         let queue_ids = own_queues(&company, &request.queue_ids)?;
-        let leads =
-            blocking(move || Ok(company.accuracy(scored.first, scored.last(), &SCORED_LEADS, &queue_ids)))
-                .await?;
-        Ok(Response::new(api::GetForecastAccuracyResponse {
-            leads: leads.iter().map(answers::accuracy).collect(),
-        }))
+        let answer = blocking(move || {
+            let leads = company.accuracy(scored.first, scored.last(), &SCORED_LEADS, &queue_ids);
+            let [client_forecast, beside_client_forecast] = company
+                .client_accuracy(scored.first, scored.last(), &queue_ids)
+                .map(|it| it.as_ref().map(answers::accuracy));
+            let leads = leads.iter().map(answers::accuracy).collect();
+            Ok(api::GetForecastAccuracyResponse { leads, client_forecast, beside_client_forecast })
+        });
+        answer.await.map(Response::new)
     }
 
     async fn announce_promotion(

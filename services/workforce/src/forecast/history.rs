@@ -11,13 +11,14 @@ use trunkline_directory_rules::Directory;
 use trunkline_model::facts::calendar::{parse_date, time_zone};
 use trunkline_model::vocabulary::{CompanyId, QueueId, Timestamp};
 use trunkline_reporting_api::v1::demand_service_client::DemandServiceClient;
-use trunkline_reporting_api::v1::{DemandDay, GetDemandRequest};
+use trunkline_reporting_api::v1::{DemandDay, GetDemandRequest, GetDemandResponse};
 use trunkline_runtime::grpc::{MESSAGE_BYTES_MAX, RejectionKind, status_of};
 use trunkline_workforce_rules::forecast::{
-    Adjustments, CompanyForecaster, DayDemand, QueueHistory, add_days, days_between, local_slot,
+    Adjustments, CompanyForecaster, DayDemand, Imports, QueueSeries, SEASON_DAY_COUNT, add_days,
+    days_between, local_slot,
 };
 
-use crate::api::invalid;
+use crate::api::{blocking, invalid};
 use crate::service::Context;
 
 /// It leaves a third of a long-running request's time for the computation.
@@ -99,6 +100,7 @@ pub(super) async fn forecaster(
         company_id: company_id.to_string(),
         first_date: first.to_string(),
         day_count: days_between(first, last).unsigned_abs() + 1,
+        earlier_day_count: SEASON_DAY_COUNT.unsigned_abs(),
     };
     let ask = |channel: Channel, time_max| {
         let mut request = Request::new(request.clone());
@@ -106,23 +108,37 @@ pub(super) async fn forecaster(
         let mut client = DemandServiceClient::new(channel).max_decoding_message_size(16 * MESSAGE_BYTES_MAX);
         async move { client.get_demand(request).await }
     };
-    let mut histories = BTreeMap::<QueueId, QueueHistory>::new();
-    for day in Box::pin(context.reporting.ask(Some(cell), HISTORY_TIME_MAX, ask)).await?.days {
-        let (queue_id, date, demand) =
-            read_day(day).ok_or_else(|| Status::internal("reporting sent a malformed day"))?;
-        histories.entry(queue_id).or_default().insert(date, demand);
-    }
-    context.read(|rows, directory, now| {
-        let adjustments = Adjustments(rows).of(company_id);
-        Ok(CompanyForecaster::new(
-            directory,
-            company_id,
-            now,
-            zone_of(directory, now)?,
-            histories,
-            adjustments,
-        ))
+    let demand = Box::pin(context.reporting.ask(Some(cell), HISTORY_TIME_MAX, ask)).await?;
+    let (context, company_id) = (context.clone(), company_id.clone());
+    blocking(move || {
+        let queues =
+            read_demand(demand, first).ok_or_else(|| Status::internal("reporting sent a malformed day"))?;
+        context.read(|rows, directory, now| {
+            let (adjustments, zone) = (Adjustments(rows).of(&company_id), zone_of(directory, now)?);
+            let client_forecast =
+                Imports(rows).client_forecast(&company_id, (span.first, span.last()), &zone);
+            let mut company = CompanyForecaster::new(directory, &company_id, now, zone, queues, adjustments);
+            company.import_history(&Imports(rows).history(&company_id, (first, last)));
+            company.import_client_forecast(client_forecast);
+            Ok(company)
+        })
     })
+    .await
+}
+
+/// `first` is the first of its days with quarter-hours.
+fn read_demand(demand: GetDemandResponse, first: Date) -> Option<BTreeMap<QueueId, QueueSeries>> {
+    let mut queues = BTreeMap::<QueueId, QueueSeries>::new();
+    for day in demand.days {
+        let (queue_id, date, demand) = read_day(day)?;
+        queues.entry(queue_id).or_default().history.insert(date, demand);
+    }
+    for earlier in demand.earlier_days {
+        let dates = (1..).map(|age| add_days(first, -age));
+        let totals = dates.zip(earlier.offered_count.into_iter().rev()).collect();
+        queues.entry(earlier.queue_id.parse().ok()?).or_default().totals = totals;
+    }
+    Some(queues)
 }
 
 fn read_day(day: DemandDay) -> Option<(QueueId, Date, DayDemand)> {

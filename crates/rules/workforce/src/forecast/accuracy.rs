@@ -7,12 +7,14 @@ use trunkline_model::facts::workforce::AdjustmentKind;
 use trunkline_model::vocabulary::QueueId;
 
 use super::company::{CompanyForecaster, covers};
-use super::day::ForecastDay;
-use super::demand::{SLOT_COUNT, add_days};
+use super::day::{ClientDay, ForecastDay};
+use super::demand::{SLOT_COUNT, add_days, days_between};
 
 pub const SCORED_DAY_COUNT: i32 = 28;
 /// The leads that it scores, in days.
 pub const SCORED_LEADS: [i32; 3] = [1, 7, 14];
+/// The lead of the forecast that a client's own is compared with: rosters are planned about a week ahead.
+const COMPARED_LEAD: i32 = 7;
 
 /// Sums from which WAPE and bias follow.
 #[derive(Debug, Clone, Copy, PartialEq, Default)]
@@ -47,6 +49,9 @@ pub struct Accuracy {
     pub day_count: u32,
     /// Of these, those whose total was within its range.
     pub in_range_count: u32,
+    /// Those whose half-hours were scored, and those whose handle time was.
+    pub half_hourly_count: u32,
+    pub handle_count: u32,
     pub half_hours: ErrorSums,
     pub days: ErrorSums,
     /// Of day totals without adjustments.
@@ -68,11 +73,31 @@ impl CompanyForecaster {
                 let mut day =
                     runs.entry(origin).or_insert_with(|| self.run_after(origin)).day(date, queue_ids);
                 day.queues.retain(|queue_id, _| !self.excluded(queue_id, date));
-                self.score(&day, accuracy);
+                self.score(&day, true, accuracy);
             }
         }
         all.retain(|it| it.day_count > 0);
         all
+    }
+
+    /// Scores the client's own forecast on the days `first..=last`, and beside it ours of the same days and queues.
+    pub fn client_accuracy(&self, first: Date, last: Date, queue_ids: &[QueueId]) -> [Option<Accuracy>; 2] {
+        let (mut theirs, mut ours) =
+            (Accuracy::default(), Accuracy { lead: COMPARED_LEAD, ..Accuracy::default() });
+        for date in (0..=days_between(first, last)).map(|nth| add_days(first, nth)) {
+            let ClientDay { mut day, daily } = self.client_day(date, queue_ids);
+            day.queues.retain(|queue_id, _| !self.excluded(queue_id, date));
+            let covered: Vec<QueueId> = day.queues.keys().cloned().collect();
+            if !covered.is_empty() {
+                self.score(&day, !daily, &mut theirs);
+                self.score(
+                    &self.run_after(add_days(date, -COMPARED_LEAD)).day(date, &covered),
+                    !daily,
+                    &mut ours,
+                );
+            }
+        }
+        [Accuracy { in_range_count: 0, ..theirs }, ours].map(|it| (it.day_count > 0).then_some(it))
     }
 
     fn excluded(&self, queue_id: &QueueId, date: Date) -> bool {
@@ -83,7 +108,7 @@ impl CompanyForecaster {
         exclusions.any(|it| self.dates_of(it).contains(&date))
     }
 
-    fn score(&self, day: &ForecastDay, accuracy: &mut Accuracy) {
+    fn score(&self, day: &ForecastDay, half_hourly: bool, accuracy: &mut Accuracy) {
         // Forecast and actual, of contacts and of handle time.
         let mut halves = [[0.0; 4]; SLOT_COUNT / 2];
         for (queue_id, queue) in &day.queues {
@@ -94,8 +119,11 @@ impl CompanyForecaster {
                 let Some(actual) = &mut actual else { continue };
                 // Taken, because an hour may come twice.
                 half[1] += f64::from(std::mem::take(&mut actual.offered[*slot]));
-                half[2] += f64::from(std::mem::take(&mut actual.handled[*slot])) * queue.handle_ms[nth];
-                half[3] += std::mem::take(&mut actual.handle_ms[*slot]) as f64;
+                // A client's forecast may have no handle time.
+                if queue.handle_ms[nth] > 0.0 {
+                    half[2] += f64::from(std::mem::take(&mut actual.handled[*slot])) * queue.handle_ms[nth];
+                    half[3] += std::mem::take(&mut actual.handle_ms[*slot]) as f64;
+                }
             }
         }
         let (total, actual) = (day.total(), halves.iter().map(|it| it[1]).sum::<f64>());
@@ -106,8 +134,12 @@ impl CompanyForecaster {
         accuracy.in_range_count += u32::from((total.low..=total.high).contains(&actual));
         accuracy.days.add(total.mean, actual);
         accuracy.unadjusted_days.add(day.queues.values().map(|it| it.unadjusted).sum(), actual);
+        accuracy.half_hourly_count += u32::from(half_hourly);
+        accuracy.handle_count += u32::from(halves.iter().any(|it| it[3] > 0.0));
         for [forecast, offered, forecast_ms, handle_ms] in halves {
-            accuracy.half_hours.add(forecast, offered);
+            if half_hourly {
+                accuracy.half_hours.add(forecast, offered);
+            }
             accuracy.handle.add(forecast_ms, handle_ms);
         }
     }

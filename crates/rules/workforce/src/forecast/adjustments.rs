@@ -64,7 +64,7 @@ impl Adjustments<'_> {
                 named.for_each(|it| it.withdrawn_at = Some(at));
                 (company_id, all)
             }
-            // The other facts are about rosters.
+            // The other facts are about imports and rosters.
             _ => return,
         };
         write(rows, &format!("adjustments/{company_id}"), &all);

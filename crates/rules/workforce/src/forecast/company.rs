@@ -6,14 +6,15 @@ use jiff::civil::Date;
 use jiff::tz::TimeZone;
 use trunkline_directory_rules::Directory;
 use trunkline_model::facts::calendar::parse_date;
-use trunkline_model::facts::workforce::{AdjustmentKind, ForecastAdjustment};
-use trunkline_model::facts::{Calendar, Holiday};
-use trunkline_model::vocabulary::{CalendarId, CompanyId, Millis, QueueId, Timestamp};
+use trunkline_model::facts::workforce::{AdjustmentKind, ForecastAdjustment, ImportedDay};
+use trunkline_model::vocabulary::{CompanyId, Millis, QueueId, Timestamp};
 
 use super::adjustments::AdjustmentRecord;
-use super::day::{ForecastDay, QueueDay};
-use super::demand::{QueueHistory, add_days, local_slot, midnight, quarter_hours, weekday};
+use super::day::{ClientDay, ForecastDay, QueueDay};
+use super::demand::{add_days, local_slot, midnight, quarter_hours};
 use super::model::{DayUse, HISTORY_DAY_COUNT_MAX, Model, UnusualDay, handle_times, history_day_count};
+use super::series::QueueSeries;
+use super::shifts::LevelShift;
 
 /// The relative deviation of a day's level where no history tells it.
 const DEVIATION_WITHOUT_HISTORY: f64 = 0.25;
@@ -27,17 +28,6 @@ pub struct CompanyForecaster {
     pub adjustments: Vec<AdjustmentRecord>,
 }
 
-#[derive(Debug, Clone, Default)]
-pub struct QueueSeries {
-    pub history: QueueHistory,
-    /// The weekday that each special day behaves like: 1 is Monday.
-    pub special_days: BTreeMap<Date, u8>,
-    /// The `closed_dates` of each flow that leads to it; none if a flow reaches it on every day.
-    pub closed_dates: Vec<Vec<String>>,
-    /// Its opening hours, if it has any.
-    pub hours: Option<Calendar>,
-}
-
 /// The forecasts that could be made at one time.
 #[derive(Debug)]
 pub struct ForecastRun<'a> {
@@ -47,55 +37,9 @@ pub struct ForecastRun<'a> {
     adjustments: Vec<&'a ForecastAdjustment>,
 }
 
-impl QueueSeries {
-    /// Takes the calendars of the queue's flows and inboxes, and that of its staff group.
-    fn configure(&mut self, directory: &Directory, queue_id: &QueueId, now: Timestamp) {
-        let calendar = |id: &Option<CalendarId>| directory.calendar(id.as_ref()?, now);
-        let flows: Vec<_> = directory.flows(now).filter(|it| it.queue_id == *queue_id).collect();
-        let inboxes = directory
-            .inboxes(now)
-            .filter(|it| it.queue_ids().any(|it| it == queue_id))
-            .map(|it| &it.calendar_id);
-        let groups = directory.staff_groups(now).iter().filter(|it| it.queues.contains(queue_id));
-        let ids =
-            flows.iter().map(|it| &it.calendar_id).chain(inboxes).chain(groups.map(|it| &it.calendar_id));
-        let calendars: Vec<&Calendar> = ids.filter_map(calendar).collect();
-        // The queue's own calendars come last, and so override the group's.
-        for day in calendars.iter().rev().flat_map(|it| &it.special_days) {
-            self.special_days.extend(parse_date(&day.date).ok().map(|date| (date, day.weekday)));
-        }
-        let closed = flows.iter().map(|it| {
-            calendar(&it.calendar_id).filter(|_| it.closed_to.is_none()).map(|it| it.closed_dates.clone())
-        });
-        self.closed_dates = closed.collect::<Option<_>>().unwrap_or_default();
-        self.hours = calendars.first().map(|it| Calendar::clone(it));
-    }
-
-    /// Whether no caller reaches it on a day.
-    fn closed_on(&self, date: Date) -> bool {
-        !self.closed_dates.is_empty() && self.closed_dates.iter().all(|it| Holiday::any_on(it, date))
-    }
-
-    pub fn open_at(&self, at: Timestamp) -> bool {
-        self.hours.as_ref().is_none_or(|it| it.open_at(at).unwrap_or(true))
-    }
-
-    /// The contacts that were offered in each quarter-hour. Of an hour that comes twice, the first has all.
-    pub fn offered(&self, date: Date, quarters: &[(Timestamp, usize)]) -> Vec<u32> {
-        let mut slots = self.history.get(&date).map(|it| it.offered);
-        quarters
-            .iter()
-            .map(|(_, slot)| slots.as_mut().map_or(0, |it| std::mem::take(&mut it[*slot])))
-            .collect()
-    }
-
-    fn like(&self, date: Date) -> usize {
-        self.special_days.get(&date).map_or_else(|| weekday(date), |it| usize::from((*it).clamp(1, 7) - 1))
-    }
-}
-
 impl CompanyForecaster {
-    /// The days of history that the forecasts of `first..=last` need, today's contacts included.
+    /// The days of history that the forecasts of `first..=last` need, today's contacts included. The yearly season
+    /// needs the totals of [`SEASON_DAY_COUNT`](super::SEASON_DAY_COUNT) days before them.
     pub fn history_span(first: Date, last: Date, today: Date) -> (Date, Date) {
         (add_days(first.min(today), -HISTORY_DAY_COUNT_MAX), last.min(today))
     }
@@ -106,20 +50,35 @@ impl CompanyForecaster {
         company_id: &CompanyId,
         now: Timestamp,
         zone: TimeZone,
-        mut histories: BTreeMap<QueueId, QueueHistory>,
+        mut queues: BTreeMap<QueueId, QueueSeries>,
         adjustments: Vec<AdjustmentRecord>,
     ) -> Self {
-        histories
-            .retain(|it, _| directory.queue(it, now).is_some() || directory.last_queue(it, now).is_none());
+        queues.retain(|it, series| {
+            !series.history.is_empty() && directory.last_queue(it, now).is_none()
+                || directory.queue(it, now).is_some()
+        });
         for queue in directory.queues(now).filter(|it| it.company_id == *company_id) {
-            histories.entry(queue.queue_id.clone()).or_default();
+            queues.entry(queue.queue_id.clone()).or_default();
         }
-        let series = |(queue_id, history): (QueueId, QueueHistory)| {
-            let mut series = QueueSeries { history, ..QueueSeries::default() };
-            series.configure(directory, &queue_id, now);
-            (queue_id, series)
-        };
-        Self { zone, queues: histories.into_iter().map(series).collect(), adjustments }
+        queues.iter_mut().for_each(|(queue_id, series)| series.configure(directory, queue_id, now));
+        Self { zone, queues, adjustments }
+    }
+
+    /// Adds whole days of imported history. Those of a removed queue are left out.
+    pub fn import_history(&mut self, days: &[ImportedDay]) {
+        for day in days {
+            if let Some(series) = self.queues.get_mut(&day.queue_id) {
+                series.import(day);
+            }
+        }
+    }
+
+    pub fn import_client_forecast(&mut self, days: Vec<ImportedDay>) {
+        for day in days {
+            if let (Some(series), Ok(date)) = (self.queues.get_mut(&day.queue_id), parse_date(&day.date)) {
+                series.client_forecast.insert(date, day);
+            }
+        }
     }
 
     /// The forecasts from the history up to `origin`, and the adjustments in force at `known_at`.
@@ -137,13 +96,15 @@ impl CompanyForecaster {
                 let special = series.special_days.contains_key(&date) || series.closed_on(date);
                 if special || during.clone().any(|it| it.kind == AdjustmentKind::Exclusion) {
                     DayUse::Excluded
-                } else if during.any(|it| it.promotion && it.kind != AdjustmentKind::Total) {
+                } else if during.clone().any(|it| it.promotion && it.kind != AdjustmentKind::Total) {
                     DayUse::Doubtful
+                } else if during.any(|it| it.kind != AdjustmentKind::Total) {
+                    DayUse::Adjusted
                 } else {
                     DayUse::Ordinary
                 }
             };
-            Some((queue_id, Model::fit(&series.history, origin, day_use)?))
+            Some((queue_id, Model::fit(series, origin, day_use)?))
         });
         ForecastRun { company: self, origin, models: models.collect(), adjustments }
     }
@@ -185,11 +146,25 @@ impl CompanyForecaster {
             let (updated, unadjusted) = (volume.clone(), volume.iter().sum());
             (
                 queue_id.clone(),
-                QueueDay { volume, updated, handle_ms, unadjusted, deviation: 0.0, dispersion: 0.0 },
+                QueueDay {
+                    volume,
+                    updated,
+                    handle_ms,
+                    unadjusted,
+                    season: None,
+                    deviation: 0.0,
+                    dispersion: 0.0,
+                },
             )
         };
         let queues = self.selected(queue_ids).map(actual).collect();
         ForecastDay { date, quarters, queues }
+    }
+
+    /// The client's own forecast of a day, for those of some queues that it covers.
+    pub fn client_day(&self, date: Date, queue_ids: &[QueueId]) -> ClientDay {
+        let days = self.selected(queue_ids).filter_map(|(_, it)| it.client_forecast.get(&date));
+        ClientDay::new(date, quarter_hours(date, &self.zone), days)
     }
 
     /// Some queues, or all when none is named.
@@ -241,9 +216,18 @@ impl ForecastRun<'_> {
             let handle_ms = quarters.iter().map(|(_, slot)| model.handle_ms[slot / 4]).collect();
             let (unadjusted, deviation, dispersion) =
                 (volume.iter().sum(), model.deviation, model.dispersion);
+            let season = model.season_factor(date);
             Some((
                 queue_id.clone(),
-                QueueDay { volume, updated: Vec::new(), handle_ms, unadjusted, deviation, dispersion },
+                QueueDay {
+                    volume,
+                    updated: Vec::new(),
+                    handle_ms,
+                    unadjusted,
+                    season,
+                    deviation,
+                    dispersion,
+                },
             ))
         });
         let queues = modelled.collect();
@@ -268,14 +252,19 @@ impl ForecastRun<'_> {
         self.models.get(queue_id).map(|it| it.unusual.as_slice()).unwrap_or_default()
     }
 
+    pub fn level_shifts(&self, queue_id: &QueueId) -> &[LevelShift] {
+        self.models.get(queue_id).map(|it| it.shifts.all.as_slice()).unwrap_or_default()
+    }
+
     /// How the `nth` latest day like `day` differed from the mean of such days, as a factor for each quarter-hour. Real days
     /// vary more than Poisson arrivals, so a simulation scales them. `None` without history.
     pub fn variation(&self, queue_id: &QueueId, day: &ForecastDay, nth: usize) -> Option<Vec<f64>> {
         let series = self.company.queues.get(queue_id)?;
         let dates = &self.models.get(queue_id)?.dates[series.like(day.date)];
         let sample = dates.iter().rev().cycle().nth(nth)?;
-        let count =
-            |date: &Date, slot: usize| series.history.get(date).map_or(0.0, |it| f64::from(it.offered[slot]));
+        let count = |(date, scale): &(Date, f64), slot: usize| {
+            series.history.get(date).map_or(0.0, |it| f64::from(it.offered[slot]) * scale)
+        };
         let factor = |(_, slot): &(Timestamp, usize)| {
             let mean = dates.iter().map(|it| count(it, *slot)).sum::<f64>() / dates.len() as f64;
             if mean > 0.0 { count(sample, *slot) / mean } else { 1.0 }
@@ -310,6 +299,7 @@ impl ForecastRun<'_> {
                     updated: Vec::new(),
                     handle_ms: vec![0.0; count],
                     unadjusted: 0.0,
+                    season: None,
                     deviation: DEVIATION_WITHOUT_HISTORY,
                     dispersion: 1.0,
                 });

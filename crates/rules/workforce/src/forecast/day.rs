@@ -3,6 +3,7 @@
 use std::collections::BTreeMap;
 
 use jiff::civil::Date;
+use trunkline_model::facts::workforce::ImportedDay;
 use trunkline_model::vocabulary::{QueueId, Timestamp};
 
 use super::demand::QUARTER_HOUR;
@@ -31,8 +32,18 @@ pub struct QueueDay {
     pub handle_ms: Vec<f64>,
     /// The day's contacts without adjustments.
     pub unadjusted: f64,
+    /// The yearly season's factor in them, against that of the last eight weeks; `None` with less than a year of history.
+    pub(super) season: Option<f64>,
     pub(super) deviation: f64,
     pub(super) dispersion: f64,
+}
+
+/// A client's own forecast of one day.
+#[derive(Debug, Clone, PartialEq)]
+pub struct ClientDay {
+    pub day: ForecastDay,
+    /// Whether a queue has only a total. It stands in the first quarter-hour.
+    pub daily: bool,
 }
 
 /// Contacts that are expected, with the range that holds four cases of five.
@@ -75,8 +86,54 @@ impl ForecastDay {
         Estimate { low: f64::max(mean - reach, 0.0), mean, high: mean + reach, updated, handle_ms }
     }
 
+    /// The day's contacts over what they would be without the yearly season; `None` if no queue has one.
+    pub fn season(&self) -> Option<f64> {
+        let sum = |part: fn(&QueueDay) -> f64| self.queues.values().map(part).sum::<f64>();
+        let plain = sum(|it| it.unadjusted / it.season.unwrap_or(1.0));
+        let seasonal = self.queues.values().any(|it| it.season.is_some());
+        seasonal.then(|| if plain > 0.0 { sum(|it| it.unadjusted) / plain } else { 1.0 })
+    }
+
     pub fn over_count(&self, now: Timestamp) -> usize {
         self.quarters.partition_point(|(at, _)| *at + QUARTER_HOUR <= now)
+    }
+}
+
+impl ClientDay {
+    pub(super) fn new<'a>(
+        date: Date,
+        quarters: Vec<(Timestamp, usize)>,
+        days: impl Iterator<Item = &'a ImportedDay>,
+    ) -> Self {
+        let (mut queues, mut daily) = (BTreeMap::new(), false);
+        for day in days {
+            let (mut volume, mut handle_ms) = (vec![0.0; quarters.len()], vec![0.0; quarters.len()]);
+            for (slot, (hundredths, time)) in day.contact_hundredths.iter().zip(&day.handle_ms).enumerate() {
+                // A time that the clocks skip counts in the next quarter-hour, and one that comes twice in its first.
+                let nth = quarters.iter().position(|it| it.1 >= slot).filter(|_| *hundredths > 0);
+                let Some(nth) = nth else { continue };
+                volume[nth] += f64::from(*hundredths) / 100.0;
+                handle_ms[nth] = *time as f64;
+            }
+            if day.daily
+                && let Some(time) = day.handle_ms.first()
+            {
+                handle_ms.fill(*time as f64);
+            }
+            daily |= day.daily;
+            let (updated, unadjusted) = (volume.clone(), volume.iter().sum());
+            let queue = QueueDay {
+                volume,
+                updated,
+                handle_ms,
+                unadjusted,
+                season: None,
+                deviation: 0.0,
+                dispersion: 0.0,
+            };
+            queues.insert(day.queue_id.clone(), queue);
+        }
+        Self { day: ForecastDay { date, quarters, queues }, daily }
     }
 }
 

@@ -4,6 +4,7 @@ use std::collections::BTreeMap;
 
 use jiff::civil::Date;
 use jiff::tz::TimeZone;
+use trunkline_model::facts::workforce::ImportedDay;
 use trunkline_model::vocabulary::{Millis, Timestamp};
 
 /// The quarter-hours on the face of a clock.
@@ -43,6 +44,33 @@ impl DayDemand {
         self.offered[slot] += 1;
         self.handled[slot] += u32::from(handle.is_some());
         self.handle_ms[slot] += handle.map_or(0, |it| it.0);
+    }
+
+    /// A whole imported day. Fractions are carried to the next quarter-hour, so each interval of the file keeps its count.
+    pub(super) fn imported(date: Date, day: &ImportedDay) -> Self {
+        // The first carry differs by date. Otherwise the odd contact of a half-hour would always come in the same half.
+        let (mut demand, mut carry) =
+            (Self::EMPTY, u64::from(days_between(Date::ZERO, date).unsigned_abs()) * 37 % 100);
+        for (slot, (hundredths, handle_ms)) in
+            (0..SLOT_COUNT).zip(day.contact_hundredths.iter().zip(&day.handle_ms))
+        {
+            carry += u64::from(*hundredths);
+            let count = (carry / 100) as u32;
+            carry %= 100;
+            demand.offered[slot] = count;
+            demand.handled[slot] = if *handle_ms > 0 { count } else { 0 };
+            demand.handle_ms[slot] = handle_ms * i64::from(count);
+        }
+        demand
+    }
+
+    /// Adds another queue's contacts and their handle time.
+    pub fn absorb(&mut self, other: &Self) {
+        for slot in 0..SLOT_COUNT {
+            self.offered[slot] += other.offered[slot];
+            self.handled[slot] += other.handled[slot];
+            self.handle_ms[slot] += other.handle_ms[slot];
+        }
     }
 
     pub fn total(&self) -> f64 {

@@ -4,7 +4,9 @@
 //! |---|---|
 //! | the contacts of past days, and local quarter-hours | `demand.rs` |
 //! | the method for one queue: day level × intraday profile | `model.rs` |
-//! | what planners and clients have entered | `adjustments.rs` |
+//! | day totals without their weekly pattern, their lasting changes, and their yearly season | `level.rs`, `shifts.rs`, `season.rs` |
+//! | what planners and clients have entered, and imported | `adjustments.rs`, `imports.rs` |
+//! | what is known about one queue | `series.rs` |
 //! | a company's queues with their calendars and adjustments | `company.rs` |
 //! | one day's forecast, its range and its intraday update | `day.rs` |
 //! | the track record | `accuracy.rs` |
@@ -15,18 +17,29 @@ mod adjustments;
 mod company;
 mod day;
 mod demand;
+mod imports;
+mod level;
 mod model;
+mod season;
+mod series;
+mod shifts;
 mod staffing;
 #[cfg(test)]
 mod tests;
 
 pub use accuracy::{Accuracy, ErrorSums, SCORED_DAY_COUNT, SCORED_LEADS};
 pub use adjustments::{AdjustmentRecord, AdjustmentRejection, Adjustments};
-pub use company::{CompanyForecaster, ForecastRun, QueueSeries};
-pub use day::{Estimate, ForecastDay, QueueDay};
+pub use company::{CompanyForecaster, ForecastRun};
+pub use day::{ClientDay, Estimate, ForecastDay, QueueDay};
 pub use demand::{
     DayDemand, QUARTER_HOUR, QueueHistory, SLOT_COUNT, add_days, days_between, local_slot, midnight,
     quarter_hours,
 };
+pub use imports::{
+    ImportRecord, ImportRejection, Imports, STAGED_DAY_COUNT_MAX, describe_import, merge_history,
+};
 pub use model::{HISTORY_DAY_COUNT_MAX, HISTORY_DAY_COUNT_MIN, UnusualDay};
+pub use season::SEASON_DAY_COUNT;
+pub use series::QueueSeries;
+pub use shifts::LevelShift;
 pub use staffing::{BACKLOG_DAY_COUNT, QuarterNeed, StaffedQueue, StaffingRules};

@@ -1,4 +1,5 @@
-//! The method for one queue: a weekday's usual total, times the damped recent level, times an intraday profile.
+//! The method for one queue: a weekday's usual total, times the damped recent level and the season, times an intraday
+//! profile. Days before a level shift are first brought to the new level.
 //!
 //! Beyond two or three days a mean by weekday is hard to beat, so the method adds only what pays at short leads.
 
@@ -7,6 +8,10 @@ use std::array::from_fn;
 use jiff::civil::Date;
 
 use super::demand::{DayDemand, QueueHistory, SLOT_COUNT, add_days, days_between, weekday};
+use super::level::{CLIP, clipped, median, reach};
+use super::season::{SEASON_DAY_COUNT, Season};
+use super::series::QueueSeries;
+use super::shifts::LevelShifts;
 
 /// The days that a forecast learns from.
 pub const HISTORY_DAY_COUNT_MAX: i32 = 56;
@@ -14,15 +19,17 @@ pub const HISTORY_DAY_COUNT_MAX: i32 = 56;
 pub const HISTORY_DAY_COUNT_MIN: i32 = 14;
 
 /// The weight of a day in the recent level, for each day of its age.
-const DECAY: f64 = 0.8;
+const DECAY: f64 = 0.7;
 /// What is left of the recent level after each day of lead.
 const DAMPING: f64 = 0.9;
-/// A day's total counts within this share of its weekday's median.
-const CLIP: f64 = 0.25;
 /// Weekdays share a profile when the absolute differences of their half-hours add up to less than this.
 const ALIKE: f64 = 0.25;
 /// The weight of a weekday's own profile against the shared one.
-const OWN: f64 = 0.3;
+const OWN: f64 = 0.4;
+/// The weight of a day in a profile, for each week of its age.
+const PROFILE_DECAY: f64 = 0.8;
+/// A half-hour counts in a profile within so many standard deviations of Poisson arrivals, or within [`CLIP`].
+const BURST_DEVIATIONS: f64 = 3.0;
 /// Contacts at the overall mean that are added to each hour's handle time.
 const HANDLE_PRIOR_COUNT: f64 = 50.0;
 /// Contacts that are added to both sides of a ratio, so that a small queue does not follow chance.
@@ -35,6 +42,8 @@ static NO_CONTACTS: DayDemand = DayDemand::EMPTY;
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(super) enum DayUse {
     Ordinary,
+    /// Ordinary, but no sign of a level shift: a planner's factor or extra contacts would then count twice.
+    Adjusted,
     /// Used only where its weekday has too few ordinary days, as during a long promotion.
     Doubtful,
     Excluded,
@@ -55,8 +64,12 @@ pub struct UnusualDay {
 #[derive(Debug, Clone)]
 pub(super) struct Model {
     origin: Date,
-    /// The days that it learnt from, by weekday.
-    pub dates: [Vec<Date>; 7],
+    /// The days that it learnt from, by weekday, each with its [`Day::scale`].
+    pub dates: [Vec<(Date, f64)>; 7],
+    pub shifts: LevelShifts,
+    season: Option<Season>,
+    /// The mean factor of the season in these days.
+    past_season: f64,
     usual: [f64; 7],
     recent: f64,
     profiles: [[f64; SLOT_COUNT]; 7],
@@ -69,7 +82,19 @@ pub(super) struct Model {
     pub unusual: Vec<UnusualDay>,
 }
 
-type Day<'a> = (Date, &'a DayDemand);
+#[derive(Clone, Copy)]
+struct Day<'a> {
+    date: Date,
+    demand: &'a DayDemand,
+    /// What takes the season out of its contacts, and brings them to the latest level.
+    scale: f64,
+}
+
+impl Day<'_> {
+    fn total(&self) -> f64 {
+        self.demand.total() * self.scale
+    }
+}
 
 pub(super) fn history_day_count(history: &QueueHistory, origin: Date) -> i32 {
     let first = history.range(add_days(origin, 1 - HISTORY_DAY_COUNT_MAX)..=origin).next();
@@ -83,57 +108,58 @@ pub(super) fn damped(usual: f64, recent: f64, lead: i32) -> f64 {
 
 impl Model {
     /// `None` with too little history.
-    pub fn fit(history: &QueueHistory, origin: Date, day_use: impl Fn(Date) -> DayUse) -> Option<Self> {
-        let day_count = history_day_count(history, origin);
+    pub fn fit(series: &QueueSeries, origin: Date, day_use: impl Fn(Date) -> DayUse) -> Option<Self> {
+        let day_count = history_day_count(&series.history, origin);
         if day_count < HISTORY_DAY_COUNT_MIN {
             return None;
         }
-        let dates = (1 - day_count..=0).map(|age| add_days(origin, age));
-        let window: Vec<Day<'_>> =
-            dates.map(|date| (date, history.get(&date).unwrap_or(&NO_CONTACTS))).collect();
+        let season = season(series, origin, &day_use);
+        let day = |date: Date| {
+            let scale = season.as_ref().map_or(1.0, |it| it.factor(date).recip());
+            (Day { date, demand: series.history.get(&date).unwrap_or(&NO_CONTACTS), scale }, day_use(date))
+        };
+        let window: Vec<(Day<'_>, DayUse)> =
+            (1 - day_count..=0).map(|age| day(add_days(origin, age))).collect();
+        let past_season = window.iter().map(|(day, _)| day.scale.recip()).sum::<f64>() / f64::from(day_count);
         let mut unusual = Vec::new();
-        let weekdays: [Vec<Day<'_>>; 7] = from_fn(|nth| {
+        let mut weekdays: [Vec<Day<'_>>; 7] = from_fn(|nth| {
             let used = |doubtful: bool| -> Vec<Day<'_>> {
-                let wanted = |it: DayUse| it == DayUse::Ordinary || (doubtful && it == DayUse::Doubtful);
+                let wanted = |it: DayUse| it != DayUse::Excluded && (doubtful || it != DayUse::Doubtful);
                 window
                     .iter()
-                    .copied()
-                    .filter(|(date, _)| weekday(*date) == nth && wanted(day_use(*date)))
+                    .filter(|(day, it)| weekday(day.date) == nth && wanted(*it))
+                    .map(|it| it.0)
                     .collect()
             };
             let ordinary = Some(used(false)).filter(|it| it.len() >= 2);
             without_outages(ordinary.unwrap_or_else(|| used(true)), &mut unusual)
         });
-        let (mut usual, mut recent) = ([0.0; 7], (RATIO_PRIOR_COUNT, RATIO_PRIOR_COUNT));
-        for (days, usual) in weekdays.iter().zip(&mut usual) {
-            let median = median(days.iter().map(|(_, it)| it.total()));
-            // Small counts vary by more than a quarter through chance alone.
-            let reach = (median * CLIP).max(2.0 * (median + 1.0).sqrt());
-            let clipped = |day: &DayDemand| day.total().clamp(median - reach, median + reach);
-            *usual = days.iter().map(|(_, it)| clipped(it)).sum::<f64>() / days.len().max(1) as f64;
-            for (date, day) in days {
-                let weight = DECAY.powi(days_between(*date, origin));
-                recent = (recent.0 + weight * clipped(day), recent.1 + weight * *usual);
-                if (day.total() - median).abs() > 2.0 * reach {
-                    unusual.push(UnusualDay {
-                        date: *date,
-                        offered: day.total(),
-                        usual: median,
-                        interrupted: false,
-                    });
-                }
+        let plain = weekdays.iter().flatten().filter(|it| day_use(it.date) == DayUse::Ordinary);
+        let mut totals: Vec<(Date, f64)> = plain.map(|it| (it.date, it.total())).collect();
+        totals.sort_by_key(|it| it.0);
+        let shifts = LevelShifts::find(&totals, origin);
+        for days in weekdays.iter_mut().filter(|_| !shifts.all.is_empty()) {
+            // An adjusted day may lie on either side of a shift.
+            let plain = |it: &Day<'_>| day_use(it.date) == DayUse::Ordinary;
+            if days.iter().any(plain) {
+                days.retain(plain);
             }
+            days.iter_mut().for_each(|it| it.scale *= shifts.factor_since(it.date));
         }
-        let profiles = profiles(&weekdays);
+        let (usual, recent) = levels(&weekdays, origin, &mut unusual);
+        let profiles = profiles(&weekdays, origin);
         let (deviation, dispersion) = spread(&weekdays, &usual, &profiles);
-        let handled = window.iter().filter(|(date, _)| day_use(*date) != DayUse::Excluded);
+        let handled = window.iter().filter(|(_, it)| *it != DayUse::Excluded);
         Some(Self {
             origin,
-            dates: from_fn(|nth| weekdays[nth].iter().map(|(date, _)| *date).collect()),
+            dates: from_fn(|nth| weekdays[nth].iter().map(|it| (it.date, it.scale)).collect()),
+            shifts,
+            season,
+            past_season,
             usual,
-            recent: recent.0 / recent.1,
+            recent,
             profiles,
-            handle_ms: handle_times(handled.map(|(_, day)| *day)),
+            handle_ms: handle_times(handled.map(|(day, _)| day.demand)),
             deviation,
             dispersion,
             unusual,
@@ -142,23 +168,48 @@ impl Model {
 
     /// The contacts of a day that behaves like weekday `like`; `None` when no such day was seen.
     pub fn volume(&self, date: Date, like: usize) -> Option<[f64; SLOT_COUNT]> {
-        let total = damped(self.usual[like], self.recent, days_between(self.origin, date).max(1));
+        let lead = days_between(self.origin, date).max(1);
+        let level = self.shifts.eventual.powf(1.0 - DAMPING.powi(lead));
+        let season = self.season.as_ref().map_or(1.0, |it| it.factor(date));
+        let total = damped(self.usual[like], self.recent, lead) * level * season;
         (!self.dates[like].is_empty()).then(|| self.profiles[like].map(|share| share * total))
+    }
+
+    /// The season of a day against that of the history's eight weeks; `None` with less than a year.
+    pub fn season_factor(&self, date: Date) -> Option<f64> {
+        self.season.as_ref().map(|it| it.factor(date) / self.past_season)
     }
 }
 
-fn median(values: impl Iterator<Item = f64>) -> f64 {
-    let mut values: Vec<f64> = values.collect();
-    values.sort_by(f64::total_cmp);
-    match values.len() {
-        0 => 0.0,
-        count => (values[(count - 1) / 2] + values[count / 2]) / 2.0,
+fn season(series: &QueueSeries, origin: Date, day_use: impl Fn(Date) -> DayUse) -> Option<Season> {
+    let first = add_days(origin, 1 - HISTORY_DAY_COUNT_MAX - SEASON_DAY_COUNT);
+    let mut totals: Vec<(Date, f64)> = series.day_totals(first, origin).into_iter().collect();
+    // A promotion is announced again if it comes again.
+    totals.retain(|(date, _)| matches!(day_use(*date), DayUse::Ordinary | DayUse::Adjusted));
+    Season::fit(&totals, origin)
+}
+
+/// Each weekday's usual total, and the recent level.
+fn levels(weekdays: &[Vec<Day<'_>>; 7], origin: Date, unusual: &mut Vec<UnusualDay>) -> ([f64; 7], f64) {
+    let (mut usual, mut recent) = ([0.0; 7], (RATIO_PRIOR_COUNT, RATIO_PRIOR_COUNT));
+    for (days, usual) in weekdays.iter().zip(&mut usual) {
+        let median = median(days.iter().map(Day::total));
+        *usual = days.iter().map(|it| clipped(it.total(), median)).sum::<f64>() / days.len().max(1) as f64;
+        for day in days {
+            let weight = DECAY.powi(days_between(day.date, origin));
+            recent = (recent.0 + weight * clipped(day.total(), median), recent.1 + weight * *usual);
+            let (offered, usual) = (day.demand.total(), median / day.scale);
+            if (offered - usual).abs() > 2.0 * reach(usual) {
+                unusual.push(UnusualDay { date: day.date, offered, usual, interrupted: false });
+            }
+        }
     }
+    (usual, recent.0 / recent.1)
 }
 
 /// The days of one weekday without those on which the log has a gap or a line was dead.
 fn without_outages<'a>(mut days: Vec<Day<'a>>, unusual: &mut Vec<UnusualDay>) -> Vec<Day<'a>> {
-    let busy: Vec<&DayDemand> = days.iter().map(|(_, it)| *it).filter(|it| it.total() > 0.0).collect();
+    let busy: Vec<&DayDemand> = days.iter().map(|it| it.demand).filter(|it| it.total() > 0.0).collect();
     if busy.len() < 2 {
         return days;
     }
@@ -172,7 +223,7 @@ fn without_outages<'a>(mut days: Vec<Day<'a>>, unusual: &mut Vec<UnusualDay>) ->
     };
     // The same gap in two weeks running is a change of opening hours.
     let hours_changed = busy.iter().rev().take(2).all(|it| interrupted(it));
-    days.retain(|(date, day)| {
+    days.retain(|Day { date, demand: day, .. }| {
         let outage = interrupted(day) && (!hours_changed || day.total() == 0.0);
         if outage && day.total() > 0.0 {
             unusual.push(UnusualDay { date: *date, offered: day.total(), usual, interrupted: true });
@@ -182,14 +233,37 @@ fn without_outages<'a>(mut days: Vec<Day<'a>>, unusual: &mut Vec<UnusualDay>) ->
     days
 }
 
-/// Each weekday's share of its contacts by quarter-hour, mixed with that of the weekdays like it.
-fn profiles(weekdays: &[Vec<Day<'_>>; 7]) -> [[f64; SLOT_COUNT]; 7] {
+/// Each weekday's share of its contacts by quarter-hour. A burst of one day counts only so far as chance could give it.
+fn profiles(weekdays: &[Vec<Day<'_>>; 7], origin: Date) -> [[f64; SLOT_COUNT]; 7] {
+    let sums = |counts: &dyn Fn(&Day<'_>) -> [f64; SLOT_COUNT]| {
+        weekdays.each_ref().map(|days| {
+            days.iter().fold([0.0; SLOT_COUNT], |sums, day| {
+                let (weight, counts) =
+                    (PROFILE_DECAY.powf(f64::from(days_between(day.date, origin)) / 7.0), counts(day));
+                from_fn(|slot| sums[slot] + weight * counts[slot])
+            })
+        })
+    };
+    let rough = mixed(&sums(&|day| day.demand.offered.map(f64::from)));
+    mixed(&sums(&|day| {
+        let (mut counts, total) = (day.demand.offered.map(f64::from), day.demand.total());
+        for (half, shares) in counts.chunks_mut(2).zip(rough[weekday(day.date)].chunks(2)) {
+            let (count, expected) = (half[0] + half[1], (shares[0] + shares[1]) * total);
+            let most = expected + (BURST_DEVIATIONS * (expected + 1.0).sqrt()).max(CLIP * expected);
+            if count > most {
+                half.iter_mut().for_each(|it| *it *= most / count);
+            }
+        }
+        counts
+    }))
+}
+
+/// The shares of each weekday's sums, mixed with those of the weekdays like it.
+fn mixed(sums: &[[f64; SLOT_COUNT]; 7]) -> [[f64; SLOT_COUNT]; 7] {
     let shares = |sums: &[f64; SLOT_COUNT]| {
-        let total = sums.iter().sum::<f64>().max(1.0);
+        let total = sums.iter().sum::<f64>().max(f64::MIN_POSITIVE);
         sums.map(|it| it / total)
     };
-    let sums: [[f64; SLOT_COUNT]; 7] =
-        from_fn(|nth| from_fn(|slot| weekdays[nth].iter().map(|(_, it)| f64::from(it.offered[slot])).sum()));
     let own = sums.each_ref().map(shares);
     from_fn(|nth| {
         let distance = |other: usize| {
@@ -209,11 +283,11 @@ fn spread(weekdays: &[Vec<Day<'_>>; 7], usual: &[f64; 7], profiles: &[[f64; SLOT
         // The mean was fitted to these days, and has an error of its own on a new one.
         let count = days.len().max(2) as f64;
         let widening = (count + 1.0) / (count - 1.0);
-        for (_, day) in days {
-            let total = day.total();
-            level_squares += (total - usual).powi(2) * widening - usual;
+        for day in days {
+            level_squares += (day.total() - usual).powi(2) * widening - usual * day.scale;
             levels += usual * usual;
-            let slots = day.offered.iter().zip(profile);
+            let total = day.demand.total();
+            let slots = day.demand.offered.iter().zip(profile);
             slot_squares +=
                 slots.map(|(count, share)| (f64::from(*count) - total * share).powi(2)).sum::<f64>();
             contacts += total;

@@ -7,9 +7,9 @@ use trunkline_model::facts::{Agent, Company, Queue, ServiceGoal};
 use trunkline_model::vocabulary::{Channel, Millis, TermMetric};
 use trunkline_reporting_rules::{Demand, Goal, StaffingError, staffing};
 
-use super::company::QueueSeries;
 use super::day::ForecastDay;
 use super::demand::{QUARTER_HOUR, SLOT_COUNT};
+use super::series::QueueSeries;
 
 /// Backlog is worked off within this many days, whatever its deadline.
 pub const BACKLOG_DAY_COUNT: i32 = 2;

@@ -10,9 +10,10 @@ use trunkline_reporting_rules::{
     IntervalLoad, Period, Scope, ServiceCounts, ServiceTarget, Step, StepSpan, time_on_duty,
 };
 use trunkline_runtime::grpc::{RejectionKind, status_of};
-use trunkline_workforce_rules::forecast::{AdjustmentRecord, Estimate, add_days};
+use trunkline_workforce_rules::forecast::{Estimate, add_days};
 
 use super::counts_answer;
+use super::demand::PlannerInput;
 use crate::configuration::Configuration;
 use crate::service::ReportingApi;
 use crate::service::cells::{QueryArgs, parse_ids, period_args};
@@ -42,7 +43,7 @@ struct QueueSelection {
 pub(super) fn answer(
     reports: &ReportingApi,
     request: &GetIntradayRequest,
-    adjustments: Option<Vec<AdjustmentRecord>>,
+    planned: Option<PlannerInput>,
 ) -> Result<GetIntradayResponse, Status> {
     if request.added_agent_count.unsigned_abs() > ADDED_AGENT_COUNT_MAX {
         let message =
@@ -54,9 +55,8 @@ pub(super) fn answer(
     let day = day_of(&request.date, &zone, now)?;
     let selection = QueueSelection::of(reports, request, now.min(day.to - Millis(1)))?;
     let (intervals, counts, total) = selection.count(reports, &day)?;
-    let unadjusted = adjustments.is_none();
-    let (forecast, forecast_week_count) =
-        selection.forecast(reports, &day, adjustments.unwrap_or_default())?;
+    let unadjusted = planned.is_none();
+    let (forecast, forecast_week_count) = selection.forecast(reports, &day, planned.unwrap_or_default())?;
     let staffed =
         if request.without_staffing { Vec::new() } else { selection.staffed(reports, &intervals)? };
     let target_basis_points = selection.target.basis_points.unwrap_or(USUAL_BASIS_POINTS);
@@ -192,11 +192,10 @@ impl QueueSelection {
         &self,
         reports: &ReportingApi,
         day: &Period,
-        adjustments: Vec<AdjustmentRecord>,
+        planned: PlannerInput,
     ) -> Result<(BTreeMap<Timestamp, Estimate>, u32), Status> {
         let now = reports.clock.now();
-        let (forecaster, first, count) =
-            reports.forecaster(&self.company_id, (day.from, day.to), adjustments)?;
+        let (forecaster, first, count) = reports.forecaster(&self.company_id, (day.from, day.to), planned)?;
         let days = forecaster.days(first, count, &self.queues, now);
         let run =
             if now < day.from { forecaster.run_now(now) } else { forecaster.run_after(add_days(first, -1)) };

@@ -19,8 +19,8 @@ impl IntradayService for ReportingApi {
         &self,
         request: Request<api::GetIntradayRequest>,
     ) -> Result<Response<api::GetIntradayResponse>, Status> {
-        let adjustments = self.adjustments(&request.get_ref().company_id).await;
-        self.blocking(move |it| day::answer(it, request.get_ref(), adjustments)).await
+        let planned = self.planner_input(&request.get_ref().company_id, &request.get_ref().date).await;
+        self.blocking(move |it| day::answer(it, request.get_ref(), planned)).await
     }
 
     async fn list_abandoned_contacts(

@@ -1,5 +1,8 @@
 //! The method, adjustments and staffing, on made-up histories.
 
+mod imports;
+mod level;
+
 use std::collections::BTreeMap;
 
 use jiff::civil::{Date, date};
