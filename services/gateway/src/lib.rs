@@ -71,7 +71,7 @@ use web_chat::VisitorLimits;
 pub const BODY_BYTES_MAX: usize = 1024 * 1024;
 /// The same for a change set, which may list thousands of agents.
 const CHANGE_SET_BYTES_MAX: usize = 4 * 1024 * 1024;
-/// The largest message of a thread: 10 MB of files in base64, and its text.
+/// The largest message of a thread, or table of intervals: 10 MB of files in base64, and its text.
 const MESSAGE_WITH_FILES_BYTES_MAX: usize = 15 * 1024 * 1024;
 
 /// Section `gateway`.

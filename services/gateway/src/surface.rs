@@ -304,7 +304,9 @@ impl Route {
             || matches!(self.rpc.parent_service().name(), "SettingsService" | "ImportService")
         {
             crate::CHANGE_SET_BYTES_MAX
-        } else if self.service == Service::Channels && self.rpc.input().get_field_by_name("files").is_some() {
+        } else if (self.service == Service::Channels && self.rpc.input().get_field_by_name("files").is_some())
+            || (self.service == Service::Workforce && self.rpc.input().get_field_by_name("file").is_some())
+        {
             crate::MESSAGE_WITH_FILES_BYTES_MAX
         } else {
             crate::BODY_BYTES_MAX

@@ -1,15 +1,18 @@
-//! Forecasts, staffing and what-if. Each answer is computed from reporting's history and the adjustments in the log (ADR 0057).
+//! Forecasts, staffing and what-if. Each answer is computed from reporting's history and the adjustments and imports in the log (ADR 0057).
 //!
 //! | job | file |
 //! |---|---|
 //! | fetch what a company's forecasts need | `history.rs` |
 //! | the work of some queues on some days, and the agents for it | `workload.rs` |
 //! | `ForecastService` | `api.rs`, `answers.rs` |
+//! | `IntervalImportService` | `imports.rs`, `interval_file.rs` |
 //! | `WhatIfService` | `what_if.rs`, `scenario.rs` |
 
 mod answers;
 mod api;
 mod history;
+mod imports;
+mod interval_file;
 mod scenario;
 mod what_if;
 mod workload;
@@ -20,6 +23,7 @@ use trunkline_workforce_rules::forecast::{days_between, local_slot};
 
 pub(crate) use self::api::ForecastApi;
 use self::history::{DaySpan, zone_of};
+pub(crate) use self::imports::ImportApi;
 pub(crate) use self::what_if::WhatIfApi;
 use self::workload::Workload;
 use crate::api::blocking;

@@ -175,5 +175,8 @@ pub fn objects(cluster: &Cluster, name: &str, digit: u8, findings: &mut Vec<Stri
     });
     let promotion = json!({"promotion": promotion, "author": "trainer"});
     make("adjustment", "adjustmentId", "forecast/promotions", Some(promotion));
+    let queues = json!([{"queueId": format!("que_{name}")}]);
+    let file = json!({"kind": "INTERVAL_IMPORT_KIND_HISTORY", "content": "RGF0ZSxDYWxscwoyMDI2LTAxLTE0LDUK", "queues": queues});
+    make("import", "importId", "forecast/imports", Some(json!({"file": file})));
     objects
 }

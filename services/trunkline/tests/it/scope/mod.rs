@@ -333,7 +333,8 @@ fn changes(cluster: &Cluster, routes: &[Route], beta: &Objects) -> Vec<String> {
             }
         }
     }
-    let removable = ["export", "schedule", "adjustment"].iter().filter_map(|it| beta.get(it)).flatten();
+    let removable =
+        ["export", "schedule", "adjustment", "import"].iter().filter_map(|it| beta.get(it)).flatten();
     findings.extend(removable.filter(|it| !all.contains(it.as_str())).map(|it| format!("{it} is gone")));
     findings
 }
