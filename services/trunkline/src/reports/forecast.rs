@@ -1,4 +1,4 @@
-//! `trunkline forecast`: the product's forecast and its track record from a call log, without a cluster (docs/reference/forecast.md).
+//! `trunkline forecast`: the product's forecast and its track record from a call log or an interval report, without a cluster (docs/reference/forecast.md).
 
 use std::collections::BTreeMap;
 use std::fmt::Write;
@@ -12,10 +12,11 @@ use trunkline_model::facts::calendar::parse_date;
 use trunkline_model::vocabulary::QueueId;
 use trunkline_replay::cdr::CallRecords;
 use trunkline_workforce_rules::forecast::{
-    CompanyForecaster, DayDemand, ForecastDay, HISTORY_DAY_COUNT_MIN, QueueHistory, QueueSeries,
+    CompanyForecaster, DayDemand, ForecastDay, HISTORY_DAY_COUNT_MIN, LevelShift, QueueHistory, QueueSeries,
     SCORED_DAY_COUNT, SCORED_LEADS, add_days, local_slot,
 };
 
+use super::interval_reports::IntervalArgs;
 use crate::Failure;
 use crate::input::{CdrArgs, time_zone};
 use crate::table::render;
@@ -26,7 +27,7 @@ const CSV_HEAD: &str = "lead_days,day,interval_start,forecast,handle_s\n";
 
 #[derive(Args)]
 pub(crate) struct ForecastArgs {
-    /// The call logs: any files that `trunkline import` reads.
+    /// Call logs, which are any files that `trunkline import` reads, or interval reports.
     #[arg(required = true, value_name = "FILE")]
     files: Vec<PathBuf>,
     /// Forecast only this queue of the log. May be repeated; all queues together when absent.
@@ -55,14 +56,21 @@ pub(crate) struct ForecastArgs {
     time_zone: Option<String>,
     #[command(flatten)]
     cdr: CdrArgs,
+    #[command(flatten)]
+    intervals: IntervalArgs,
 }
 
 pub(crate) fn run(args: &ForecastArgs) -> Result<(), Failure> {
     let zone = time_zone(args.time_zone.as_deref().unwrap_or("UTC"))?;
     let special_days = special_days(args)?;
-    let records = args.cdr.read(&args.cdr.open(&args.files)?, &zone)?;
-    eprint!("{}", records.report);
-    let mut history = history(&records, &args.queue, &zone)?;
+    let files = args.cdr.open(&args.files)?;
+    let QueueSeries { mut history, totals, .. } = if args.intervals.applies(&files) {
+        args.intervals.history(&files, args.cdr.notation(), &args.queue, &zone)?
+    } else {
+        let records = args.cdr.read(&files, &zone)?;
+        eprint!("{}", records.report);
+        QueueSeries { history: history(&records, &args.queue, &zone)?, ..QueueSeries::default() }
+    };
     history.retain(|date, _| args.until.is_none_or(|until| *date <= until));
     let (Some(&first), Some(&last)) = (history.keys().next(), history.keys().next_back()) else {
         return Err(Failure::world("the log has no inbound call to learn from"));
@@ -70,7 +78,7 @@ pub(crate) fn run(args: &ForecastArgs) -> Result<(), Failure> {
     let last = args.until.unwrap_or(last);
     let dates: Vec<Date> = history.keys().copied().collect();
     let queue_id = QueueId::from_name("log").map_err(|why| Failure::world(why.to_string()))?;
-    let series = QueueSeries { history, special_days, ..QueueSeries::default() };
+    let series = QueueSeries { history, totals, special_days, ..QueueSeries::default() };
     let queues = BTreeMap::from([(queue_id.clone(), series)]);
     let forecaster = CompanyForecaster { zone, queues, adjustments: Vec::new() };
     let latest = forecaster.run_after(last);
@@ -89,6 +97,12 @@ pub(crate) fn run(args: &ForecastArgs) -> Result<(), Failure> {
     } else {
         println!("Forecast from the calls of {first} to {last}. Four days of five fall within the range.\n");
         print!("{}", day_table(&days));
+        for LevelShift { date, factor } in latest.level_shifts(&queue_id) {
+            println!(
+                "The level has changed by {:+.0} % on {date}, and the forecast follows it.",
+                (factor - 1.0) * 100.0
+            );
+        }
         print!("{}", track_record(&forecaster, last));
     }
     Ok(())

@@ -4,6 +4,7 @@ pub(crate) mod agents;
 pub(crate) mod erlang;
 pub(crate) mod forecast;
 pub(crate) mod import;
+mod interval_reports;
 pub(crate) mod queues;
 pub(crate) mod replay_day;
 pub(crate) mod report;

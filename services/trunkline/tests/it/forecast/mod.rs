@@ -1,5 +1,8 @@
 //! Forecasts as they are used: `trunkline forecast`, and a cluster with imported history.
 
+mod bank;
+mod intervals;
+
 use std::collections::BTreeMap;
 use std::fmt::Write;
 
@@ -68,7 +71,7 @@ fn the_banks_april_is_forecast_within_its_bars() {
     let rows = stdout.lines().skip_while(|it| !it.starts_with("days ahead")).skip(1);
     let cells = rows.map(|it| it.split_whitespace().collect::<Vec<_>>());
     let wape: BTreeMap<&str, f64> = cells.map(|it| (it[0], it[3].parse().unwrap())).collect();
-    assert!(wape["1"] < 24.5 && wape["14"] < 25.2, "{stdout}");
+    assert!(wape["1"] <= 23.5 && wape["14"] <= 24.2, "{stdout}");
 }
 
 pub const DOCUMENT: &str = "\
@@ -94,6 +97,17 @@ api_keys:
 
 /// A cluster whose two companies each had 20 calls of three minutes from 10:00 to 10:30, on the 21 days before `today`.
 pub fn with_history(dir: &TempDir, today: jiff::civil::Date) -> Cluster {
+    with_calls(dir, today, &["alpha", "beta"], 21, |_| 20)
+}
+
+/// The same for some companies, with `count` of each day's age.
+fn with_calls(
+    dir: &TempDir,
+    today: jiff::civil::Date,
+    names: &[&str],
+    day_count: usize,
+    count: fn(usize) -> usize,
+) -> Cluster {
     let (data, file) = (dir.path().join("data"), dir.path().join("input"));
     let run = |args: &[&str], text: &str| {
         std::fs::write(&file, text).unwrap();
@@ -103,10 +117,10 @@ pub fn with_history(dir: &TempDir, today: jiff::civil::Date) -> Cluster {
     let cluster = Cluster::start(&data, &[]);
     run(&["apply", "-f"], DOCUMENT);
     cluster.stop();
-    for name in ["alpha", "beta"] {
+    for name in names {
         let mut log = String::from("call_id,start,queue,agent,wait,talk\n");
-        for day in today.series(jiff::Span::new().days(-1)).skip(1).take(21) {
-            for nth in 0..20 {
+        for (age, day) in today.series(jiff::Span::new().days(-1)).enumerate().skip(1).take(day_count) {
+            for nth in 0..count(age) {
                 writeln!(log, "{day}-{nth},{day} 10:{:02}:00,que_{name},a{nth},5,180", nth * 3 / 2).unwrap();
             }
         }
