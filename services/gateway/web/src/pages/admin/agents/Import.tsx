@@ -5,6 +5,7 @@ import { useMemo, useState, type ReactNode } from 'react';
 import { base64, planAgentImport, type ImportPlan, type SheetCell } from '../../../api/admin/configuration';
 import { useTitle } from '../../../app/title';
 import { useText } from '../../../i18n/text';
+import { FilePicker } from '../../../parts/FilePicker';
 import { Failed, Refusal } from '../../../parts/Why';
 import { useSetup } from '../changes/context';
 import { merge, wire } from '../changes/edits';
@@ -12,7 +13,6 @@ import { useWords } from '../changes/words';
 import { Options, type Option } from '../fields/Fields';
 import { csv, download } from '../lists/download';
 import { CODE_PAGES, readSpreadsheet, SPREADSHEET_FILES, type Spreadsheet } from '../lists/spreadsheet';
-import { FilePicker } from '../prompts/PromptField';
 import { ReadyRows, RefusedRows } from './ImportRows';
 
 const FILE_BYTES_MAX = 2_000_000;

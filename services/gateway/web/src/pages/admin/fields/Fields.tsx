@@ -6,12 +6,15 @@ import { useId, useMemo, useState, type InputHTMLAttributes, type ReactNode } fr
 
 import { zoneChoices } from '../../../format/time';
 import { useFormats, useText } from '../../../i18n/text';
+import { Options, type Option } from '../../../parts/Options';
 import { useSetup } from '../changes/context';
 import { Reason } from '../changes/Differences';
 import { textOf, textsOf, titleOf, type Item, type Json, type Kind } from '../changes/edits';
 import { useWords } from '../changes/words';
 import { useBound, usePlace, type Bound } from './scope';
 import { msOfSpan, spanOf } from './spans';
+
+export { Options, type Option };
 
 export interface FieldProps {
   k: string;
@@ -20,8 +23,6 @@ export interface FieldProps {
   hint?: ReactNode;
   wide?: boolean;
 }
-
-export type Option = readonly [value: string, text: string];
 
 interface Control {
   id: string;
@@ -201,14 +202,6 @@ export function ZoneField(props: FieldProps): ReactNode {
   const { locale } = useFormats();
   const zones = useMemo(() => zoneChoices(locale), [locale]);
   return <SelectField {...props} options={[['', '–'], ...zones]} />;
-}
-
-export function Options({ of }: { of: readonly Option[] }): ReactNode {
-  return of.map(([value, text]) => (
-    <option key={value} value={value}>
-      {text}
-    </option>
-  ));
 }
 
 /** One of some values; the empty one leaves the key out. */

@@ -4,10 +4,10 @@ import { useMemo, useState, type ReactNode } from 'react';
 import { base64 } from '../../../api/admin/configuration';
 import { planCustomerImport, type CustomerPlan } from '../../../api/admin/imports';
 import { useText } from '../../../i18n/text';
+import { FilePicker } from '../../../parts/FilePicker';
 import { Failed, Refusal } from '../../../parts/Why';
 import { Options, type Option } from '../fields/Fields';
 import { CODE_PAGES, readSpreadsheet, SPREADSHEET_FILES, type Spreadsheet } from '../lists/spreadsheet';
-import { FilePicker } from '../prompts/PromptField';
 import { CustomerRows, RowCounts } from './CustomerRows';
 import { useBatches } from './useBatches';
 

@@ -2,10 +2,11 @@ import type { ReactNode } from 'react';
 
 import { useMay } from '../../../app/session';
 import { useText } from '../../../i18n/text';
+import { FilePicker } from '../../../parts/FilePicker';
 import { Action } from '../../../parts/Action';
 import { Failed, Refusal } from '../../../parts/Why';
 import { useAddText } from './newText';
-import { AUDIO_FILES, FilePicker, useNewPrompt } from './PromptField';
+import { AUDIO_FILES, useNewPrompt } from './PromptField';
 
 /** Adds a prompt from a text or from a file. */
 export function NewPrompt({ done }: { done: (name: string) => void }): ReactNode {

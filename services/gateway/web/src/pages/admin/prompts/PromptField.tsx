@@ -6,6 +6,7 @@ import { lazy, Suspense, useEffect, useRef, useState, type ReactNode } from 'rea
 import { audioOf, storeAudio } from '../../../api/admin/configuration';
 import { useMay } from '../../../app/session';
 import { useText } from '../../../i18n/text';
+import { FilePicker } from '../../../parts/FilePicker';
 import { Failed, Refusal } from '../../../parts/Why';
 import { useSetup } from '../changes/context';
 import { add, slug, textOf, textsOf, titleOf, unused, type Fields, type Item } from '../changes/edits';
@@ -58,34 +59,6 @@ export function useNewPrompt(music: boolean | undefined, done: (name: string) =>
       addPrompt(typed || file.name.replace(/\.\w+$/, ''), { audio: await store(file), music: music || undefined }),
     onSuccess: done,
   });
-}
-
-interface PickerProps {
-  accept: string;
-  pick: (file: File) => void;
-  className: string;
-  label?: string;
-  children: ReactNode;
-}
-
-/** A label that opens the file dialog, and takes a dropped file. */
-export function FilePicker({ accept, pick, className, label, children }: PickerProps): ReactNode {
-  return (
-    <label className={`picker ${className}`}>
-      {children}
-      <input
-        type="file"
-        accept={accept}
-        aria-label={label}
-        onChange={({ target }) => {
-          const file = target.files?.[0];
-          if (file) pick(file);
-          // So that the same file can be chosen again.
-          target.value = '';
-        }}
-      />
-    </label>
-  );
 }
 
 /** The browser's player. */

@@ -3,13 +3,14 @@ import { useState, type ReactNode } from 'react';
 
 import { useMay } from '../../../app/session';
 import { useText } from '../../../i18n/text';
+import { FilePicker } from '../../../parts/FilePicker';
 import { Failed } from '../../../parts/Why';
 import { useSetup } from '../changes/context';
 import type { Fields } from '../changes/edits';
 import { Problems, TextField, TickField } from '../fields/Fields';
 import { Section } from '../fields/Groups';
 import { useBound, usePlace } from '../fields/scope';
-import { AUDIO_FILES, FilePicker, hasText, Player, useAudioStore } from './PromptField';
+import { AUDIO_FILES, hasText, Player, useAudioStore } from './PromptField';
 import { TextDraft, TextFields } from './TextPrompt';
 
 /** A prompt has either audio or a text with its settings. */
