@@ -4079,6 +4079,70 @@ export interface paths {
         patch?: never;
         trace?: never;
     };
+    "/v1/companies/{company_id}/forecast/imports": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        /**
+         * Lists a company's imports, the latest first.
+         * @description Lists a company's imports, the latest first.
+         */
+        get: operations["ListIntervalImports"];
+        put?: never;
+        /**
+         * Imports a file whole, or not at all. It replaces the same intervals of the same queues, so a request can be repeated.
+         * @description Imports a file whole, or not at all. It replaces the same intervals of the same queues, so a request can be repeated.
+         */
+        post: operations["ImportIntervals"];
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/v1/companies/{company_id}/forecast/imports:plan": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        get?: never;
+        put?: never;
+        /**
+         * Reads a file, and says what an import would do. Changes nothing.
+         * @description Reads a file, and says what an import would do. Changes nothing.
+         */
+        post: operations["PlanIntervalImport"];
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/v1/companies/{company_id}/forecast/imports/{import_id}:withdraw": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        get?: never;
+        put?: never;
+        /**
+         * Withdraws an import. What it had replaced counts again.
+         * @description Withdraws an import. What it had replaced counts again.
+         */
+        post: operations["WithdrawIntervalImport"];
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
     "/v1/companies/{company_id}/forecast/promotions": {
         parameters: {
             query?: never;
@@ -14251,10 +14315,10 @@ export interface components {
             agentId?: string;
             /** @description The contact, `ctc_…`. */
             contactId?: string;
-            /** @description One of its languages, as `es`. */
-            language?: string;
             /** @description An interpreter line of the contact's company, `itp_…`. */
             interpreterLineId?: string;
+            /** @description One of its languages, as `es`. */
+            language?: string;
         };
         /** @description The interpreter line is being called. */
         "trunkline.media.v1.CallInterpreterResponse": Record<string, never>;
@@ -18955,6 +19019,10 @@ export interface components {
             dayCount: number;
             /** @description The WAPE of day totals. */
             dayWapeBasisPoints: number;
+            /** @description Of the days, those whose half-hours were scored. A client's daily totals have none. */
+            halfHourlyDayCount: number;
+            /** @description Of the days, those whose handle time was scored. */
+            handleDayCount: number;
             /** @description The WAPE of a half-hour's handle time, given its contacts. */
             handleWapeBasisPoints: number;
             /** @description The days whose total was within its range. */
@@ -18986,6 +19054,11 @@ export interface components {
         };
         /** @description One day. A past day has the forecast of the evening before it. */
         "trunkline.workforce.v1.ForecastDay": {
+            /**
+             * Format: uint64
+             * @description The contacts of the client's own forecast, for those of the queues that it covers; absent if it covers none.
+             */
+            clientForecastHundredths: string;
             /** @description The day, as `2026-12-24`. */
             date: string;
             /** @description Whether any of the queues has a forecast for it. */
@@ -19020,6 +19093,11 @@ export interface components {
              */
             offeredCount: string;
             /**
+             * @description The yearly season's factor on the day, against that of the last eight weeks: 12,000 is 20 % more. Zero with less than a
+             *     year of history.
+             */
+            seasonBasisPoints: number;
+            /**
              * Format: uint64
              * @description The same without adjustments.
              */
@@ -19032,6 +19110,11 @@ export interface components {
         };
         /** @description One quarter-hour. */
         "trunkline.workforce.v1.ForecastInterval": {
+            /**
+             * Format: uint64
+             * @description The contacts of the client's own forecast; absent if it has none for the day, or only a total.
+             */
+            clientForecastHundredths: string;
             /**
              * Format: uint64
              * @description The contacts that are forecast, in hundredths.
@@ -19077,6 +19160,10 @@ export interface components {
         };
         /** @description The track record. */
         "trunkline.workforce.v1.GetForecastAccuracyResponse": {
+            /** @description The errors of the forecast of 7 days before, for only the days and queues that the client's covers; absent if it had none. */
+            besideClientForecast?: components["schemas"]["trunkline.workforce.v1.ForecastAccuracy"];
+            /** @description The errors of the client's own forecast; absent if it covers none of the days. It has no lead, range or adjustments. */
+            clientForecast?: components["schemas"]["trunkline.workforce.v1.ForecastAccuracy"];
             /** @description One entry for each lead that has a day to score: 1, 7 and 14 days. */
             leads: components["schemas"]["trunkline.workforce.v1.ForecastAccuracy"][];
         };
@@ -19088,6 +19175,8 @@ export interface components {
             days: components["schemas"]["trunkline.workforce.v1.ForecastDay"][];
             /** @description The days of history that a forecast needs. */
             historyDayCountMin: number;
+            /** @description The lasting changes of volume in the last eight weeks, which the forecast follows. */
+            levelShifts: components["schemas"]["trunkline.workforce.v1.LevelShift"][];
             /** @description The client's promotions that are not over before the first day. */
             promotions: components["schemas"]["trunkline.workforce.v1.ForecastAdjustment"][];
             /** @description The queues with too little history. Only an adjustment of kind TOTAL gives them a forecast. */
@@ -19161,6 +19250,25 @@ export interface components {
             /** @description The Monday. */
             week: string;
         };
+        /** @description Imports a file. */
+        "trunkline.workforce.v1.ImportIntervalsRequest": {
+            /** @description The person or key that asks; the gateway fills it in. */
+            author?: string;
+            /** @description The company, `cmp_…`. */
+            companyId?: string;
+            /** @description The file. Its plan must have no problems. */
+            file?: components["schemas"]["trunkline.workforce.v1.IntervalFile"];
+        };
+        /** @description The import is durable. */
+        "trunkline.workforce.v1.ImportIntervalsResponse": {
+            /**
+             * Format: uint64
+             * @description The contacts of all its days.
+             */
+            contactCount: string;
+            /** @description The import, `imp_…`. */
+            importId: string;
+        };
         /** @description The request of ImportRoster. */
         "trunkline.workforce.v1.ImportRosterRequest": {
             /** @description The person or key that asked for it. */
@@ -19179,6 +19287,116 @@ export interface components {
             /** @description The rules that the draft breaks now; at most 200. */
             violations: components["schemas"]["trunkline.workforce.v1.RuleViolation"][];
         };
+        /** @description A column of a table of intervals. */
+        "trunkline.workforce.v1.IntervalColumn": {
+            /**
+             * @description One of `date`, `start`, `end`, `interval`, `time_zone`, `queue`, `channel`, `offered`, `handled`, `abandoned`, `handle_time`,
+             *     `talk`, `hold` and `wrap_up`; empty for a column that is not read.
+             */
+            field: string;
+            /** @description Its heading. */
+            heading: string;
+            /** @description Its first three different values. */
+            samples: string[];
+        };
+        /** @description One day of an import. */
+        "trunkline.workforce.v1.IntervalDayTotal": {
+            /**
+             * Format: uint64
+             * @description Its contacts.
+             */
+            contactCount: string;
+            /** @description The day in the operator's time zone, as `2026-12-24`. */
+            date: string;
+        };
+        /** @description A table of intervals, and how to read it. An empty option is found from the file. */
+        "trunkline.workforce.v1.IntervalFile": {
+            /** @description What each column means, as in IntervalColumn. */
+            columns?: string[];
+            /** @description The file: CSV, XLSX, XLS or ODS, of at most 10 MB and 1,000,000 rows. With gzip it may unpack to 100 MB. */
+            content?: string;
+            /** @description The order in a date such as `03/02/2026`: `dmy`, `mdy` or `ymd`. */
+            dateOrder?: string;
+            /** @description The mark before a fraction: `point` or `comma`. */
+            decimalMark?: string;
+            /** @description Whether durations whose heading does not say so are an interval's `average` or its `total`. */
+            durationBasis?: string;
+            /** @description The unit of durations whose heading has none: `seconds`, `milliseconds`, `minutes`, `mm:ss` or `hh:mm`. */
+            durationUnit?: string;
+            /** @description The code page of a CSV file that is not Unicode, as `windows-1251`. */
+            encoding?: string;
+            /** @description Its name, for the list of imports. */
+            fileName?: string;
+            /**
+             * Format: int64
+             * @description The average handle time for a table that has none, at most 8 hours.
+             */
+            handleMs?: string;
+            /**
+             * @description What the volumes are.
+             * @enum {string}
+             */
+            kind?: "INTERVAL_IMPORT_KIND_UNSPECIFIED" | "INTERVAL_IMPORT_KIND_HISTORY" | "INTERVAL_IMPORT_KIND_CLIENT_FORECAST";
+            /** @description The company's queue for each queue of the file that has no namesake, or that belongs elsewhere. */
+            queues?: components["schemas"]["trunkline.workforce.v1.QueueMapping"][];
+            /** @description The sheet of a workbook. */
+            sheet?: string;
+            /** @description Whether rows that cannot be read are left out. Otherwise one such row refuses the file. */
+            skippingUnreadableRows?: boolean;
+            /** @description The IANA time zone of times without an offset; else that of the file, else the operator's. */
+            timeZone?: string;
+        };
+        "trunkline.workforce.v1.IntervalImport": {
+            author: string;
+            companyId: string;
+            /** Format: uint64 */
+            contactCount: string;
+            fileName: string;
+            firstDate: string;
+            importId: string;
+            /** @enum {string} */
+            kind: "INTERVAL_IMPORT_KIND_UNSPECIFIED" | "INTERVAL_IMPORT_KIND_HISTORY" | "INTERVAL_IMPORT_KIND_CLIENT_FORECAST";
+            lastDate: string;
+            queueIds: string[];
+        };
+        /** @description An import in force. */
+        "trunkline.workforce.v1.IntervalImportView": {
+            /** @description The name of the person whose login is its `author`; may be empty. */
+            authorName: string;
+            /**
+             * Format: int64
+             * @description Unix time at which it took effect.
+             */
+            importedAtMs: string;
+            /** @description The import. */
+            intervalImport?: components["schemas"]["trunkline.workforce.v1.IntervalImport"];
+        };
+        /** @description Why a file cannot be imported as it is. */
+        "trunkline.workforce.v1.IntervalProblem": {
+            /** @description The cause, with its place. */
+            message: string;
+            /** @description The field of IntervalFile that settles it, as `date_order`; empty if the file has to change. */
+            option: string;
+        };
+        /** @description A queue of a table of intervals. */
+        "trunkline.workforce.v1.IntervalQueue": {
+            /**
+             * Format: uint64
+             * @description Its contacts.
+             */
+            contactCount: string;
+            /** @description Whether the request or a namesake decides where its rows go. */
+            decided: boolean;
+            /**
+             * Format: int64
+             * @description Their average handle time; zero when it is not known.
+             */
+            handleMs: string;
+            /** @description What the table calls it, with its channel if the table has several; empty for a table without queues. */
+            label: string;
+            /** @description The company's queue, `que_…`; empty if the rows are left out, or if none is chosen yet. */
+            queueId: string;
+        };
         /** @description Approved leave. */
         "trunkline.workforce.v1.LeaveSpan": {
             /** @description The agent, `agt_…`. */
@@ -19193,6 +19411,15 @@ export interface components {
              * @description Unix time of the end.
              */
             toMs: string;
+        };
+        /** @description A lasting change of a queue's volume. */
+        "trunkline.workforce.v1.LevelShift": {
+            /** @description The first day of the new level, as `2026-12-24`. */
+            date: string;
+            /** @description The new level over the one before: 14,000 is 40 % more. */
+            factorBasisPoints: number;
+            /** @description The queue, `que_…`. */
+            queueId: string;
         };
         /** @description The answer of ListAdherence. */
         "trunkline.workforce.v1.ListAdherenceResponse": {
@@ -19240,6 +19467,13 @@ export interface components {
             /** @description The token for the next page; empty at the end. */
             nextPageToken: string;
         };
+        /** @description Imports. */
+        "trunkline.workforce.v1.ListIntervalImportsResponse": {
+            /** @description Those that are not withdrawn, the latest first. */
+            imports: components["schemas"]["trunkline.workforce.v1.IntervalImportView"][];
+            /** @description The token for the next page; empty at the end. */
+            nextPageToken: string;
+        };
         /** @description The answer of ListShiftRequests. */
         "trunkline.workforce.v1.ListShiftRequestsResponse": {
             /** @description The token for the next page; empty at the end. */
@@ -19282,6 +19516,57 @@ export interface components {
         };
         /** @description The answer of OfferShifts. */
         "trunkline.workforce.v1.OfferShiftsResponse": Record<string, never>;
+        /** @description Asks what an import would do. */
+        "trunkline.workforce.v1.PlanIntervalImportRequest": {
+            /** @description The company, `cmp_…`. */
+            companyId?: string;
+            /** @description The file. */
+            file?: components["schemas"]["trunkline.workforce.v1.IntervalFile"];
+        };
+        /** @description What an import would do. */
+        "trunkline.workforce.v1.PlanIntervalImportResponse": {
+            /** @description The columns of the table. */
+            columns: components["schemas"]["trunkline.workforce.v1.IntervalColumn"][];
+            /**
+             * Format: uint64
+             * @description Their contacts.
+             */
+            contactCount: string;
+            /** @description The days that would be imported, with all queues together. */
+            days: components["schemas"]["trunkline.workforce.v1.IntervalDayTotal"][];
+            /**
+             * Format: int64
+             * @description Their average handle time; zero when it is not known.
+             */
+            handleMs: string;
+            /** @description The row with the headings, from 1. */
+            headingRowNumber: number;
+            /**
+             * Format: int64
+             * @description The length of an interval; a day for daily totals, and zero when no row was read.
+             */
+            intervalMs: string;
+            /** @description The product whose layout the table has: `iex`, `genesys` or `amazon_connect`; empty for any other. */
+            layout: string;
+            /** @description What was assumed or left out. */
+            notices: string[];
+            /** @description What has to be mended or chosen. The file can be imported when there is nothing. */
+            problems: components["schemas"]["trunkline.workforce.v1.IntervalProblem"][];
+            /** @description The queues of the table. */
+            queues: components["schemas"]["trunkline.workforce.v1.IntervalQueue"][];
+            /** @description The rows below the headings. */
+            rowCount: number;
+            /** @description The sheet that was read; empty unless the workbook has several. */
+            sheet: string;
+            /** @description All sheets of such a workbook. */
+            sheets: string[];
+            /** @description The IANA time zone in which times without an offset were read; empty if there are none. */
+            timeZone: string;
+            /** @description Of these, those that cannot be read. */
+            unreadableRowCount: number;
+            /** @description The first 20 of them. */
+            unreadableRows: components["schemas"]["trunkline.workforce.v1.UnreadableRow"][];
+        };
         "trunkline.workforce.v1.PlannedActivity": {
             /** Format: int64 */
             fromMs: string;
@@ -19313,6 +19598,13 @@ export interface components {
         };
         /** @description The answer of PublishRoster. */
         "trunkline.workforce.v1.PublishRosterResponse": Record<string, never>;
+        /** @description Where the rows of one queue of a file go. */
+        "trunkline.workforce.v1.QueueMapping": {
+            /** @description The queue, as in IntervalQueue. */
+            label?: string;
+            /** @description The company's queue, `que_…`; empty to leave the rows out. */
+            queueId?: string;
+        };
         /** @description The request of RecordAbsence. */
         "trunkline.workforce.v1.RecordAbsenceRequest": {
             /** @description The agent, `agt_…`. */
@@ -19581,6 +19873,13 @@ export interface components {
         "trunkline.workforce.v1.StartSolverResponse": Record<string, never>;
         /** @description The answer of StopSolver. */
         "trunkline.workforce.v1.StopSolverResponse": Record<string, never>;
+        /** @description A row that cannot be read. */
+        "trunkline.workforce.v1.UnreadableRow": {
+            /** @description The cause. */
+            message: string;
+            /** @description Its number, from 1. */
+            rowNumber: number;
+        };
         /** @description A day far from what is usual for its weekday. */
         "trunkline.workforce.v1.UnusualDay": {
             /** @description The day, as `2026-12-24`. */
@@ -19705,6 +20004,17 @@ export interface components {
         };
         /** @description The adjustment is withdrawn. */
         "trunkline.workforce.v1.WithdrawAdjustmentResponse": Record<string, never>;
+        /** @description Withdraws an import. */
+        "trunkline.workforce.v1.WithdrawIntervalImportRequest": {
+            /** @description The person or key that asks; the gateway fills it in. */
+            author?: string;
+            /** @description The company, `cmp_…`. */
+            companyId?: string;
+            /** @description The import, `imp_…`. */
+            importId?: string;
+        };
+        /** @description The import is withdrawn. */
+        "trunkline.workforce.v1.WithdrawIntervalImportResponse": Record<string, never>;
         /** @description Withdraws a promotion. */
         "trunkline.workforce.v1.WithdrawPromotionRequest": {
             /** @description The adjustment, `adj_…`. */
@@ -27625,6 +27935,153 @@ export interface operations {
                 };
                 content: {
                     "application/json": components["schemas"]["trunkline.workforce.v1.WithdrawAdjustmentResponse"];
+                };
+            };
+            /** @description What went wrong. */
+            default: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
+    ListIntervalImports: {
+        parameters: {
+            query?: {
+                /** @description How many imports, at most 1,000; zero for all. */
+                pageSize?: number;
+                /** @description `next_page_token` of the previous page; empty for the first page. */
+                pageToken?: string;
+            };
+            header?: never;
+            path: {
+                /** @description The company, `cmp_…`. */
+                company_id: string;
+            };
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            /** @description Imports. */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["trunkline.workforce.v1.ListIntervalImportsResponse"];
+                };
+            };
+            /** @description What went wrong. */
+            default: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
+    ImportIntervals: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path: {
+                /** @description The company, `cmp_…`. */
+                company_id: string;
+            };
+            cookie?: never;
+        };
+        requestBody?: {
+            content: {
+                "application/json": components["schemas"]["trunkline.workforce.v1.ImportIntervalsRequest"];
+            };
+        };
+        responses: {
+            /** @description The import is durable. */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["trunkline.workforce.v1.ImportIntervalsResponse"];
+                };
+            };
+            /** @description What went wrong. */
+            default: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
+    PlanIntervalImport: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path: {
+                /** @description The company, `cmp_…`. */
+                company_id: string;
+            };
+            cookie?: never;
+        };
+        requestBody?: {
+            content: {
+                "application/json": components["schemas"]["trunkline.workforce.v1.PlanIntervalImportRequest"];
+            };
+        };
+        responses: {
+            /** @description What an import would do. */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["trunkline.workforce.v1.PlanIntervalImportResponse"];
+                };
+            };
+            /** @description What went wrong. */
+            default: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
+    WithdrawIntervalImport: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path: {
+                /** @description The company, `cmp_…`. */
+                company_id: string;
+                /** @description The import, `imp_…`. */
+                import_id: string;
+            };
+            cookie?: never;
+        };
+        requestBody?: {
+            content: {
+                "application/json": components["schemas"]["trunkline.workforce.v1.WithdrawIntervalImportRequest"];
+            };
+        };
+        responses: {
+            /** @description The import is withdrawn. */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["trunkline.workforce.v1.WithdrawIntervalImportResponse"];
                 };
             };
             /** @description What went wrong. */

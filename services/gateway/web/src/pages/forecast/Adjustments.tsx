@@ -1,12 +1,10 @@
 /** What people know and the history does not: planners' adjustments and clients' promotions. */
 
-import { useQueryClient } from '@tanstack/react-query';
 import { useMemo, useState, type ReactNode } from 'react';
 
 import { useNamed, useNames } from '../../api/names';
 import {
   adjust,
-  FORECAST_KEY,
   withdraw,
   type Adjustment,
   type AdjustmentInput,
@@ -20,6 +18,7 @@ import type { Column } from '../../parts/DataTable';
 import { DayField } from '../../parts/LazyDateField';
 import { Rows } from '../../parts/Rows';
 import { TimeChoice } from './TimeChoice';
+import { useRefresh } from './useRefresh';
 import { minuteOf } from './week';
 
 const KINDS = ['FACTOR', 'EXTRA', 'TOTAL', 'EXCLUSION'] as const;
@@ -33,11 +32,6 @@ interface Scope {
 }
 
 const useMayAdjust = (planner: boolean) => useMay(planner ? 'adjust' : 'announce');
-
-function useRefresh(): () => void {
-  const queries = useQueryClient();
-  return useMemo(() => () => void queries.invalidateQueries({ queryKey: FORECAST_KEY }), [queries]);
-}
 
 function inputOf(fields: FormData, reason: string): AdjustmentInput {
   const text = (name: string) => String(fields.get(name) ?? '');

@@ -3,22 +3,25 @@ import './forecast.css';
 import { startOfWeek } from '@internationalized/date';
 import { keepPreviousData, useQuery } from '@tanstack/react-query';
 import { useNavigate, useParams, useSearch } from '@tanstack/react-router';
-import type { ReactNode } from 'react';
+import { lazy, Suspense, useState, type ReactNode } from 'react';
 
 import { useNamed, useNames } from '../../api/names';
 import { adjustmentsQuery, forecastQuery, type Forecast } from '../../api/reports/forecast';
 import { useClient } from '../../app/client';
 import { useNow } from '../../app/now';
-import { useMayPlanGroups } from '../../app/session';
+import { useMay, useMayPlanGroups } from '../../app/session';
 import { useTitle } from '../../app/title';
 import { dateOf, dayOf, startOfDay } from '../../format/time';
 import { Text, useFormats, useText } from '../../i18n/text';
 import { Late } from '../../parts/Late';
 import { Adjust, Adjustments, UnusualDays } from './Adjustments';
+import { ImportList } from './imports/ImportList';
 import { Need } from './Need';
 import { TrackRecord } from './TrackRecord';
 import { whole } from './week';
 import { WeekChart } from './WeekChart';
+
+const ImportDialog = lazy(() => import('./imports/ImportDialog'));
 
 interface Selection {
   week?: string | undefined;
@@ -53,6 +56,8 @@ interface Props {
 function Page({ company, planner, selection: { week, queue }, select }: Props): ReactNode {
   const t = useText();
   const plans = useMayPlanGroups();
+  const mayImport = useMay('adjust') && planner;
+  const [importing, setImporting] = useState(false);
   useTitle(t('nav.forecast'));
   const { zone, day } = useFormats();
   const now = useNow(60_000);
@@ -65,6 +70,12 @@ function Page({ company, planner, selection: { week, queue }, select }: Props): 
   const listed = useQuery({ ...adjustmentsQuery(company), enabled: planner });
   const adjustments = planner ? listed.data?.adjustments : read.data?.promotions;
   const move = (weeks: number) => select({ week: monday.add({ weeks }).toString() });
+  const importButton = (title: string, className?: string) =>
+    mayImport && (
+      <button type="button" className={className} aria-haspopup="dialog" onClick={() => setImporting(true)}>
+        {title}
+      </button>
+    );
   return (
     <main id="main" className="page forecast">
       <div className="heading">
@@ -90,10 +101,15 @@ function Page({ company, planner, selection: { week, queue }, select }: Props): 
           </button>
         </div>
         <div className="acts">
+          {importButton(t('intervalImport.import'))}
           <Adjust company={company} planner={planner} day={(monday.compare(today) > 0 ? monday : today).toString()} />
         </div>
       </div>
-      {read.data ? <Summary company={company} of={read.data} /> : <h1>{t('nav.forecast')}</h1>}
+      {read.data ? (
+        <Summary company={company} of={read.data} remedy={importButton(t('intervalImport.importHistory'), 'link')} />
+      ) : (
+        <h1>{t('nav.forecast')}</h1>
+      )}
       <Late of={read} />
       {read.data && <WeekChart days={read.data.days} now={now} />}
       {adjustments && (
@@ -108,20 +124,25 @@ function Page({ company, planner, selection: { week, queue }, select }: Props): 
       {planner && plans && <Need company={company} week={monday.toString()} />}
       <TrackRecord company={company} queues={chosen} />
       {planner && read.data && <UnusualDays company={company} rows={read.data.unusualDays} />}
+      {planner && <ImportList company={company} />}
+      <Suspense>{importing && <ImportDialog company={company} close={() => setImporting(false)} />}</Suspense>
     </main>
   );
 }
 
 function Summary({
   company,
-  of: { days, shortHistories, historyDayCountMin },
+  of: { days, shortHistories, historyDayCountMin, levelShifts },
+  remedy,
 }: {
   company: string;
   of: Forecast;
+  /** What the reader can do about a short history. */
+  remedy: ReactNode;
 }): ReactNode {
   const t = useText();
   const name = useNames(company);
-  const { number, list } = useFormats();
+  const { number, list, calendarDay } = useFormats();
   const count = days.reduce((sum, it) => sum + whole(it.forecastHundredths), 0);
   const today = days.find((it) => it.forecast && it.updatedHundredths !== undefined);
   return (
@@ -143,9 +164,20 @@ function Summary({
           {t('forecast.short', {
             queues: list(shortHistories.map((it) => name(it.queueId))),
             count: historyDayCountMin,
-          })}
+          })}{' '}
+          {remedy}
         </p>
       )}
+      {levelShifts.map(({ date, queueId, factorBasisPoints }) => (
+        <p key={date + queueId} className="said quiet">
+          {t('forecast.levelShift', {
+            date: calendarDay(date),
+            queue: name(queueId),
+            percent: Math.round(Math.abs(factorBasisPoints - 10_000) / 100),
+            more: factorBasisPoints > 10_000,
+          })}
+        </p>
+      ))}
     </>
   );
 }

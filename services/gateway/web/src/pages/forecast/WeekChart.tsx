@@ -4,28 +4,34 @@ import type { ForecastDay } from '../../api/reports/forecast';
 import { linear, type Scale } from '../../charts/scale';
 import { QUARTER_MS } from '../../format/time';
 import { useFormats, useText } from '../../i18n/text';
-import { band, busySpan, steps, whole } from './week';
+import { band, busySpan, seasonPercent, steps, whole } from './week';
 
 const HEIGHT = 160;
-const LINES = ['expected', 'updated', 'offered'] as const;
+const LINES = ['expected', 'client', 'updated', 'offered'] as const;
 
-/** Seven days on one scale: the forecast in its range, today's update, and the contacts that were offered. */
+/** Seven days on one scale: the forecast in its range, the client's own, today's update, and the contacts that were offered. */
 export function WeekChart({ days, now }: { days: ForecastDay[]; now: number }): ReactNode {
   const t = useText();
   const { time } = useFormats();
   const span = busySpan(days);
   const highs = days.flatMap((day) =>
     day.intervals.map((it) =>
-      Math.max(whole(it.highHundredths), whole(it.updatedHundredths), Number(it.offeredCount ?? 0)),
+      Math.max(
+        whole(it.highHundredths),
+        whole(it.clientForecastHundredths),
+        whole(it.updatedHundredths),
+        Number(it.offeredCount ?? 0),
+      ),
     ),
   );
   const y = linear([0, Math.max(4, ...highs)], [HEIGHT, 12]);
+  const withClient = days.some((day) => day.intervals.some((it) => it.clientForecastHundredths !== undefined));
   const start = Number(days[0]?.intervals[0]?.fromMs ?? now);
   return (
     <>
       <div className="heading">
         <p className="key small">
-          {LINES.map((line) => (
+          {LINES.filter((line) => withClient || line !== 'client').map((line) => (
             <span key={line}>
               <svg aria-hidden="true">
                 <path d="M0 5h10" className={line} />
@@ -69,12 +75,16 @@ function Day({ day, span, y, now, labelled }: DayProps): ReactNode {
   const height = (hundredths: string) => y(Number(hundredths) / 100);
   const lines = {
     expected: intervals.map((it) => (day.forecast ? height(it.forecastHundredths) : undefined)),
+    client: intervals.map((it) =>
+      it.clientForecastHundredths === undefined ? undefined : height(it.clientForecastHundredths),
+    ),
     updated: intervals.map((it) => (it.updatedHundredths === undefined ? undefined : height(it.updatedHundredths))),
     offered: intervals.map((it) =>
       Number(it.fromMs) + QUARTER_MS > now ? undefined : y(Number(it.offeredCount ?? 0)),
     ),
   };
   const [forecast, unadjusted] = [whole(day.forecastHundredths), whole(day.unadjustedHundredths)];
+  const season = seasonPercent(day.seasonBasisPoints);
   const name = shortDay(start + 12 * 3_600_000);
   return (
     <li className={today ? 'moving' : ''}>
@@ -118,6 +128,12 @@ function Day({ day, span, y, now, labelled }: DayProps): ReactNode {
       </span>
       {day.forecast && (
         <span className="quiet">{t('forecast.day.handle', { seconds: Math.round(Number(day.handleMs) / 1000) })}</span>
+      )}
+      {day.clientForecastHundredths !== undefined && (
+        <span>{t('forecast.day.client', { count: number(whole(day.clientForecastHundredths)) })}</span>
+      )}
+      {season !== 0 && (
+        <span>{t('forecast.day.season', { percent: `${season > 0 ? '+' : '−'}${number(Math.abs(season))}` })}</span>
       )}
       {day.likeWeekday > 0 && <span>{t('forecast.day.like', { weekday: weekdayName(day.likeWeekday, 'short') })}</span>}
       {forecast !== unadjusted && <span>{t('forecast.day.unadjusted', { count: number(unadjusted) })}</span>}

@@ -7,11 +7,20 @@ const HOUR_QUARTERS = 4;
 /** Hundredths of contacts as whole ones. */
 export const whole = (hundredths: string | undefined): number => Math.round(Number(hundredths ?? 0) / 100);
 
+/** The change that a season's factor makes, in whole per cent; zero when it is unknown, or below 2 %. */
+export function seasonPercent(basisPoints: number): number {
+  const change = basisPoints - 10_000;
+  return basisPoints === 0 || Math.abs(change) < 200 ? 0 : Math.round(change / 100);
+}
+
 /** The quarter-hours of the whole hours in which any day has contacts, as a start and an end. */
 export function busySpan(days: ForecastDay[]): [number, number] {
   const busy = days.flatMap((day) =>
     day.intervals.flatMap((it, nth) =>
-      Number(it.forecastHundredths) >= 10 || Number(it.offeredCount ?? 0) > 0 ? [nth] : [],
+      Math.max(Number(it.forecastHundredths), Number(it.clientForecastHundredths ?? 0)) >= 10 ||
+      Number(it.offeredCount ?? 0) > 0
+        ? [nth]
+        : [],
     ),
   );
   if (busy.length === 0) return [0, 24 * HOUR_QUARTERS];

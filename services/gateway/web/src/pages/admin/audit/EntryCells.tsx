@@ -13,7 +13,7 @@ import { useSetup } from '../changes/context';
 export type Entry = NonNullable<Audited['entry']>;
 
 /** The ids of records that have no name. Their kind stands for them. */
-const UNNAMED = /^(ctc|dsp|exp|inv|itm|lst|prp|thr|trl)_/;
+const UNNAMED = /^(ctc|dsp|exp|imp|inv|itm|lst|prp|thr|trl)_/;
 
 export function Actor({ of: { actor, actorKind } }: { of: Entry }): ReactNode {
   const person = usePersonNames();

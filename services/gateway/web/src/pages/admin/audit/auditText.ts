@@ -63,6 +63,8 @@ export const ACTIONS: Record<string, MessageId> = {
   work_released: 'audit.workReleased',
   forecast_adjusted: 'audit.forecastAdjusted',
   adjustment_withdrawn: 'audit.adjustmentWithdrawn',
+  intervals_imported: 'audit.intervalsImported',
+  interval_import_withdrawn: 'audit.intervalImportWithdrawn',
   promotion_announced: 'audit.promotionAnnounced',
   promotion_withdrawn: 'audit.promotionWithdrawn',
   agent_forced: 'audit.agentForced',

@@ -1,1 +1,0 @@
-export{t as Action}from"./Action-Cj3CP2JZ.js";

@@ -1,0 +1,1 @@
+export{n as EarlierState}from"./Corrections-Cgg5Ithb.js";

@@ -1,0 +1,1 @@
+export{t as DisputeThis}from"./DisputeThis-M3GdwMUl.js";

@@ -1,0 +1,1 @@
+export{n as StandaloneIndex}from"./NavigationIndex-U0NJapd6.js";

@@ -1,1 +1,0 @@
-import"./context-CBM2xl_D.js";import{o}from"./json-DXGeVNp_.js";import{C as t,k as n,nt as r,tt as i}from"./fields-DDlAfkP4.js";import{tt as a}from"./packages-0W_peqxq.js";var e=a();function s(){return e.jsx(t,{k:`origins`,wide:!0,placeholder:`https://shop.example`,show:t=>o(t).map(r).join(`, `),read:o=>n(o).map(i)})}export{s as t};

@@ -1,1 +1,0 @@
-export{t as SecretField}from"./SecretField-Cb_Y1rWN.js";

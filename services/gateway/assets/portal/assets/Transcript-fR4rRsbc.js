@@ -1,0 +1,1 @@
+export{n as Transcript}from"./Transcript-DYLU0xL9.js";

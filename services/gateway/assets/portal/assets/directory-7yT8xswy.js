@@ -1,1 +1,0 @@
-import{N as e}from"./packages-0W_peqxq.js";import{et as t}from"./parts-DWI7dFdx.js";function n(){return e(t()).data?.notReadyReasons}export{n as t};

@@ -1,0 +1,1 @@
+export{a as signIn}from"./signIn-DWxYChO2.js";

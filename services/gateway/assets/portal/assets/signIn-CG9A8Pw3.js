@@ -1,1 +1,0 @@
-export{a as signIn}from"./signIn-Bu8-Xn-r.js";
