@@ -89,19 +89,19 @@ impl CompanyForecaster {
         let spans: Vec<_> = adjustments.iter().map(|it| (*it, self.dates_of(it))).collect();
         let models = self.queues.iter().filter_map(|(queue_id, series)| {
             let day_use = |date: Date| {
-                let mut during = spans
-                    .iter()
-                    .filter(|(it, dates)| dates.contains(&date) && covers(it, queue_id))
-                    .map(|it| it.0);
+                let during = spans.iter().filter(|(it, dates)| dates.contains(&date) && covers(it, queue_id));
+                let mut during = during.filter(|(it, _)| it.kind != AdjustmentKind::Total);
                 let special = series.special_days.contains_key(&date) || series.closed_on(date);
-                if special || during.clone().any(|it| it.kind == AdjustmentKind::Exclusion) {
+                if special || during.clone().any(|(it, _)| it.kind == AdjustmentKind::Exclusion) {
                     DayUse::Excluded
-                } else if during.clone().any(|it| it.promotion && it.kind != AdjustmentKind::Total) {
+                } else if during.clone().any(|(it, _)| it.promotion) {
                     DayUse::Doubtful
-                } else if during.any(|it| it.kind != AdjustmentKind::Total) {
-                    DayUse::Adjusted
                 } else {
-                    DayUse::Ordinary
+                    let factor = during.try_fold(1.0, |factor, (it, dates)| {
+                        let runs = it.kind == AdjustmentKind::Factor && *dates.end() > origin;
+                        runs.then(|| factor * f64::from(it.factor_basis_points) / 10_000.0)
+                    });
+                    factor.map_or(DayUse::Adjusted, DayUse::Ordinary)
                 }
             };
             Some((queue_id, Model::fit(series, origin, day_use)?))

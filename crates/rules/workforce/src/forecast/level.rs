@@ -27,11 +27,17 @@ pub(super) struct DayLevel {
 pub(super) fn day_levels(totals: &[(Date, f64)]) -> Vec<DayLevel> {
     let mut usual = by_weekday(totals.iter().copied());
     // A plain median puts some weekdays before a shift and others after it. So each day is compared with its neighbours.
-    for _ in 0..2 {
+    // Their mean is right on a ramp, where their median is the day itself. Their median is right beside a step.
+    for by_mean in [true, false] {
         let relative = totals.iter().enumerate().filter_map(|(nth, (date, total))| {
             let near = &totals[nth.saturating_sub(3)..totals.len().min(nth + 4)];
-            let near = near.iter().map(|(date, total)| (*total, usual[weekday(*date)]));
-            let level = weighted_median(near.filter(|it| it.1 > 0.0).map(|(it, usual)| (it / usual, usual)));
+            let near =
+                near.iter().map(|(date, total)| (*total, usual[weekday(*date)])).filter(|it| it.1 > 0.0);
+            let level = if by_mean {
+                near.clone().map(|it| it.0).sum::<f64>() / near.map(|it| it.1).sum::<f64>()
+            } else {
+                weighted_median(near.map(|(total, usual)| (total / usual, usual)))
+            };
             (level > 0.0).then(|| (*date, total / level))
         });
         usual = by_weekday(relative);
@@ -67,6 +73,12 @@ pub(super) fn noise(days: &[DayLevel]) -> f64 {
 
 pub(super) fn median_log(days: &[DayLevel]) -> f64 {
     weighted_median(days.iter().map(|it| (it.log, it.weight)))
+}
+
+/// How far some days lie from one level.
+pub(super) fn misfit(days: &[DayLevel]) -> f64 {
+    let middle = median_log(days);
+    days.iter().map(|it| (it.log - middle).abs() * it.weight).sum()
 }
 
 /// The days' contacts over their usual ones, with odd days clipped.

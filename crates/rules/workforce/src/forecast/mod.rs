@@ -4,6 +4,7 @@
 //! |---|---|
 //! | the contacts of past days, and local quarter-hours | `demand.rs` |
 //! | the method for one queue: day level × intraday profile | `model.rs` |
+//! | the days that it does not learn from | `gaps.rs` |
 //! | day totals without their weekly pattern, their lasting changes, and their yearly season | `level.rs`, `shifts.rs`, `season.rs` |
 //! | what planners and clients have entered, and imported | `adjustments.rs`, `imports.rs` |
 //! | what is known about one queue | `series.rs` |
@@ -17,6 +18,7 @@ mod adjustments;
 mod company;
 mod day;
 mod demand;
+mod gaps;
 mod imports;
 mod level;
 mod model;

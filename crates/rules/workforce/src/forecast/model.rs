@@ -8,6 +8,7 @@ use std::array::from_fn;
 use jiff::civil::Date;
 
 use super::demand::{DayDemand, QueueHistory, SLOT_COUNT, add_days, days_between, weekday};
+use super::gaps::{gaps, without_outages};
 use super::level::{CLIP, clipped, median, reach};
 use super::season::{SEASON_DAY_COUNT, Season};
 use super::series::QueueSeries;
@@ -34,15 +35,14 @@ const BURST_DEVIATIONS: f64 = 3.0;
 const HANDLE_PRIOR_COUNT: f64 = 50.0;
 /// Contacts that are added to both sides of a ratio, so that a small queue does not follow chance.
 pub(super) const RATIO_PRIOR_COUNT: f64 = 10.0;
-/// Fewer missing contacts than this can be chance, and show no outage.
-const OUTAGE_COUNT_MIN: f64 = 20.0;
 
 static NO_CONTACTS: DayDemand = DayDemand::EMPTY;
 
-#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+#[derive(Debug, Clone, Copy, PartialEq)]
 pub(super) enum DayUse {
-    Ordinary,
-    /// Ordinary, but no sign of a level shift: a planner's factor or extra contacts would then count twice.
+    /// With the planners' factors that still run. These multiply the forecast, so they are taken out of the history.
+    Ordinary(f64),
+    /// Under an adjustment that is over, or that adds contacts: no sign of a level shift.
     Adjusted,
     /// Used only where its weekday has too few ordinary days, as during a long promotion.
     Doubtful,
@@ -83,14 +83,19 @@ pub(super) struct Model {
 }
 
 #[derive(Clone, Copy)]
-struct Day<'a> {
-    date: Date,
-    demand: &'a DayDemand,
-    /// What takes the season out of its contacts, and brings them to the latest level.
+pub(super) struct Day<'a> {
+    pub date: Date,
+    pub demand: &'a DayDemand,
+    /// What takes the season and planners' factors out of its contacts, and brings them to the latest level.
     scale: f64,
+    day_use: DayUse,
 }
 
 impl Day<'_> {
+    fn is_ordinary(&self) -> bool {
+        matches!(self.day_use, DayUse::Ordinary(_))
+    }
+
     fn total(&self) -> f64 {
         self.demand.total() * self.scale
     }
@@ -113,43 +118,34 @@ impl Model {
         if day_count < HISTORY_DAY_COUNT_MIN {
             return None;
         }
-        let season = season(series, origin, &day_use);
         let day = |date: Date| {
-            let scale = season.as_ref().map_or(1.0, |it| it.factor(date).recip());
-            (Day { date, demand: series.history.get(&date).unwrap_or(&NO_CONTACTS), scale }, day_use(date))
+            let day_use = day_use(date);
+            let scale = if let DayUse::Ordinary(factor) = day_use { factor.recip() } else { 1.0 };
+            Day { date, demand: series.history.get(&date).unwrap_or(&NO_CONTACTS), scale, day_use }
         };
-        let window: Vec<(Day<'_>, DayUse)> =
-            (1 - day_count..=0).map(|age| day(add_days(origin, age))).collect();
-        let past_season = window.iter().map(|(day, _)| day.scale.recip()).sum::<f64>() / f64::from(day_count);
-        let mut unusual = Vec::new();
-        let mut weekdays: [Vec<Day<'_>>; 7] = from_fn(|nth| {
-            let used = |doubtful: bool| -> Vec<Day<'_>> {
-                let wanted = |it: DayUse| it != DayUse::Excluded && (doubtful || it != DayUse::Doubtful);
-                window
-                    .iter()
-                    .filter(|(day, it)| weekday(day.date) == nth && wanted(*it))
-                    .map(|it| it.0)
-                    .collect()
-            };
-            let ordinary = Some(used(false)).filter(|it| it.len() >= 2);
-            without_outages(ordinary.unwrap_or_else(|| used(true)), &mut unusual)
-        });
-        let plain = weekdays.iter().flatten().filter(|it| day_use(it.date) == DayUse::Ordinary);
-        let mut totals: Vec<(Date, f64)> = plain.map(|it| (it.date, it.total())).collect();
+        let window: Vec<Day<'_>> = (1 - day_count..=0).map(|age| day(add_days(origin, age))).collect();
+        let (mut unusual, mut season) = (Vec::new(), season(series, origin, &day_use));
+        let mut weekdays = by_weekday(&window, &mut unusual);
+        let mut totals: Vec<(Date, f64)> =
+            weekdays.iter().flatten().filter(|it| it.is_ordinary()).map(|it| (it.date, it.total())).collect();
         totals.sort_by_key(|it| it.0);
-        let shifts = LevelShifts::find(&totals, origin);
-        for days in weekdays.iter_mut().filter(|_| !shifts.all.is_empty()) {
+        let shifts = match &mut season {
+            Some(season) => season.level_shifts(&totals),
+            None => LevelShifts::find(&totals, origin),
+        };
+        let season_of = |date: Date| season.as_ref().map_or(1.0, |it| it.factor(date));
+        for days in &mut weekdays {
             // An adjusted day may lie on either side of a shift.
-            let plain = |it: &Day<'_>| day_use(it.date) == DayUse::Ordinary;
-            if days.iter().any(plain) {
-                days.retain(plain);
+            if !shifts.all.is_empty() && days.iter().any(Day::is_ordinary) {
+                days.retain(Day::is_ordinary);
             }
-            days.iter_mut().for_each(|it| it.scale *= shifts.factor_since(it.date));
+            days.iter_mut().for_each(|it| it.scale *= shifts.factor_since(it.date) / season_of(it.date));
         }
+        let past_season = window.iter().map(|it| season_of(it.date)).sum::<f64>() / f64::from(day_count);
         let (usual, recent) = levels(&weekdays, origin, &mut unusual);
         let profiles = profiles(&weekdays, origin);
         let (deviation, dispersion) = spread(&weekdays, &usual, &profiles);
-        let handled = window.iter().filter(|(_, it)| *it != DayUse::Excluded);
+        let handled = window.iter().filter(|it| it.day_use != DayUse::Excluded);
         Some(Self {
             origin,
             dates: from_fn(|nth| weekdays[nth].iter().map(|it| (it.date, it.scale)).collect()),
@@ -159,7 +155,7 @@ impl Model {
             usual,
             recent,
             profiles,
-            handle_ms: handle_times(handled.map(|(day, _)| day.demand)),
+            handle_ms: handle_times(handled.map(|it| it.demand)),
             deviation,
             dispersion,
             unusual,
@@ -185,8 +181,26 @@ fn season(series: &QueueSeries, origin: Date, day_use: impl Fn(Date) -> DayUse) 
     let first = add_days(origin, 1 - HISTORY_DAY_COUNT_MAX - SEASON_DAY_COUNT);
     let mut totals: Vec<(Date, f64)> = series.day_totals(first, origin).into_iter().collect();
     // A promotion is announced again if it comes again.
-    totals.retain(|(date, _)| matches!(day_use(*date), DayUse::Ordinary | DayUse::Adjusted));
+    totals.retain(|(date, _)| matches!(day_use(*date), DayUse::Ordinary(_) | DayUse::Adjusted));
     Season::fit(&totals, origin)
+}
+
+/// The days to learn from.
+fn by_weekday<'a>(window: &[Day<'a>], unusual: &mut Vec<UnusualDay>) -> [Vec<Day<'a>>; 7] {
+    let expected: Vec<Day<'a>> = window.iter().copied().filter(|it| it.day_use != DayUse::Excluded).collect();
+    let gaps = gaps(&expected);
+    from_fn(|nth| {
+        let mut days: Vec<Day<'a>> = expected
+            .iter()
+            .copied()
+            .filter(|it| weekday(it.date) == nth && !gaps.contains(&it.date))
+            .collect();
+        let sure = |it: &Day<'_>| it.day_use != DayUse::Doubtful;
+        if days.iter().filter(|it| sure(it)).count() >= 2 {
+            days.retain(sure);
+        }
+        without_outages(days, unusual)
+    })
 }
 
 /// Each weekday's usual total, and the recent level.
@@ -205,32 +219,6 @@ fn levels(weekdays: &[Vec<Day<'_>>; 7], origin: Date, unusual: &mut Vec<UnusualD
         }
     }
     (usual, recent.0 / recent.1)
-}
-
-/// The days of one weekday without those on which the log has a gap or a line was dead.
-fn without_outages<'a>(mut days: Vec<Day<'a>>, unusual: &mut Vec<UnusualDay>) -> Vec<Day<'a>> {
-    let busy: Vec<&DayDemand> = days.iter().map(|it| it.demand).filter(|it| it.total() > 0.0).collect();
-    if busy.len() < 2 {
-        return days;
-    }
-    let half_hour = |day: &DayDemand, nth: usize| f64::from(day.offered[2 * nth] + day.offered[2 * nth + 1]);
-    let medians: [f64; SLOT_COUNT / 2] = from_fn(|nth| median(busy.iter().map(|it| half_hour(it, nth))));
-    let usual = median(busy.iter().map(|it| it.total()));
-    let limit = OUTAGE_COUNT_MIN.max(CLIP * medians.iter().sum::<f64>());
-    let interrupted = |day: &DayDemand| {
-        let empty = medians.iter().enumerate().filter(|(nth, _)| half_hour(day, *nth) == 0.0);
-        empty.map(|(_, median)| median).sum::<f64>() >= limit
-    };
-    // The same gap in two weeks running is a change of opening hours.
-    let hours_changed = busy.iter().rev().take(2).all(|it| interrupted(it));
-    days.retain(|Day { date, demand: day, .. }| {
-        let outage = interrupted(day) && (!hours_changed || day.total() == 0.0);
-        if outage && day.total() > 0.0 {
-            unusual.push(UnusualDay { date: *date, offered: day.total(), usual, interrupted: true });
-        }
-        !outage
-    });
-    days
 }
 
 /// Each weekday's share of its contacts by quarter-hour. A burst of one day counts only so far as chance could give it.

@@ -3,7 +3,8 @@
 use jiff::civil::Date;
 
 use super::demand::{add_days, days_between};
-use super::level::{DayLevel, day_levels, median, median_log, median_of_sorted, noise};
+use super::level::{DayLevel, day_levels, median, median_log, median_of_sorted, misfit, noise};
+use super::shifts::LevelShifts;
 
 /// The days before a forecast's eight weeks that it learns the season from.
 pub const SEASON_DAY_COUNT: i32 = 366;
@@ -19,6 +20,8 @@ const SCALES: [(i32, f64); 2] = [(10, 1.5), (3, 3.0)];
 /// The standard error of a median over that of a mean.
 const MEDIAN_ERROR: f64 = 1.25;
 const FACTOR_MAX: f64 = 10.0;
+/// This year's season can be from none to twice as strong as last year's, in so many tenths.
+const STRENGTH_TENTHS_MAX: u8 = 20;
 
 #[derive(Debug, Clone)]
 pub(super) struct Season {
@@ -26,6 +29,8 @@ pub(super) struct Season {
     /// Without the trend, and around zero. Never empty.
     days: Vec<DayLevel>,
     noise: f64,
+    /// The power of last year's factors.
+    strength: f64,
 }
 
 impl Season {
@@ -42,7 +47,33 @@ impl Season {
         days.iter_mut().zip(trend).for_each(|(day, trend)| day.log -= trend);
         let middle = median_log(&days);
         days.iter_mut().for_each(|it| it.log -= middle);
-        Some(Self { origin, days, noise })
+        Some(Self { origin, days, noise, strength: 1.0 })
+    }
+
+    /// The level shifts of the last weeks' `totals`, apart from the season. A peak that is weaker or stronger than last year's
+    /// looks like a shift, and would outlast itself. So if another strength leaves no shift, the season takes that strength.
+    pub fn level_shifts(&mut self, totals: &[(Date, f64)]) -> LevelShifts {
+        let factors: Vec<f64> = totals.iter().map(|(date, _)| self.factor(*date)).collect();
+        let without = |strength: f64| -> Vec<(Date, f64)> {
+            totals
+                .iter()
+                .zip(&factors)
+                .map(|((date, total), factor)| (*date, total / factor.powf(strength)))
+                .collect()
+        };
+        let shifts = LevelShifts::find(&without(1.0), self.origin);
+        if shifts.all.is_empty() {
+            return shifts;
+        }
+        let strengths = (0..=STRENGTH_TENTHS_MAX).map(|it| f64::from(it) / 10.0);
+        let misfits = strengths.map(|it| (misfit(&day_levels(&without(it))), it));
+        let strength = misfits.min_by(|one, other| one.0.total_cmp(&other.0)).map_or(1.0, |it| it.1);
+        let others = LevelShifts::find(&without(strength), self.origin);
+        if !others.all.is_empty() {
+            return shifts;
+        }
+        self.strength = strength;
+        others
     }
 
     /// The volume around a date over that of an ordinary time of the year.
@@ -62,7 +93,7 @@ impl Season {
                 wider = level;
             }
         }
-        log.exp().clamp(FACTOR_MAX.recip(), FACTOR_MAX)
+        (self.strength * log).exp().clamp(FACTOR_MAX.recip(), FACTOR_MAX)
     }
 }
 

@@ -7,7 +7,7 @@ use std::ops::Range;
 use jiff::civil::Date;
 
 use super::demand::{add_days, days_between};
-use super::level::{CLIP, DayLevel, day_levels, mean_level, median_log, noise};
+use super::level::{CLIP, DayLevel, day_levels, mean_level, median_log, misfit, noise};
 
 /// A level has lasted after so many days, of which [`SEEN_COUNT_MIN`] must be known.
 const LASTING_DAY_COUNT: i32 = 7;
@@ -25,6 +25,9 @@ const RELIEF: f64 = 0.7;
 const CHANCE_MULTIPLE: f64 = 4.0;
 /// A young level is doubted if the weeks before it have both risen and fallen by this share of its change.
 const SWING_SHARE: f64 = 0.4;
+/// A new level that goes on moving by so many standard errors is a ramp.
+const SLOPE_MULTIPLE: f64 = 3.0;
+const NOISE_MIN: f64 = 0.01;
 
 /// A lasting change of a queue's volume.
 #[derive(Debug, Clone, Copy, PartialEq)]
@@ -40,6 +43,17 @@ pub(super) struct LevelShifts {
     pub all: Vec<LevelShift>,
     /// The level to which the forecast returns with its lead, over the latest: 1 unless the latest is doubted.
     pub eventual: f64,
+    /// For each shift, how the days up to the next one go on moving.
+    ramps: Vec<Ramp>,
+    origin: Date,
+}
+
+#[derive(Debug, Clone, Copy)]
+struct Ramp {
+    /// The days from the shift to where the run has its mean level.
+    middle: f64,
+    /// Of the level's logarithm, for each day; zero for a step.
+    slope: f64,
 }
 
 impl LevelShifts {
@@ -63,12 +77,26 @@ impl LevelShifts {
         let doubted = runs.last().zip(all.last()).filter(|(run, shift)| search.doubts(run, shift));
         let eventual =
             doubted.map_or(1.0, |(run, _)| mean_level(&days[..run.start]) / mean_level(&days[run.clone()]));
-        Self { all, eventual }
+        let ramp = |(nth, (run, shift)): (usize, (&Range<usize>, &LevelShift))| {
+            let near = &all[nth.saturating_sub(1)..all.len().min(nth + 2)];
+            // A single step has no slope, whatever chance makes of its days.
+            let continued = near.iter().filter(|it| (it.factor > 1.0) == (shift.factor > 1.0)).count() > 1;
+            if continued { search.ramp(run, shift) } else { Ramp { middle: 0.0, slope: 0.0 } }
+        };
+        let ramps = runs.iter().skip(1).zip(&all).enumerate().map(ramp).collect();
+        Self { all, eventual, ramps, origin }
     }
 
     /// What brings a day to the latest level.
     pub fn factor_since(&self, date: Date) -> f64 {
-        self.all.iter().filter(|it| date < it.date).map(|it| it.factor).product()
+        let within_run = |date: Date| {
+            let run = self.all.iter().zip(&self.ramps).rfind(|(shift, _)| shift.date <= date);
+            run.map_or(1.0, |(shift, it)| {
+                (it.slope * (f64::from(days_between(shift.date, date)) - it.middle)).exp()
+            })
+        };
+        let steps: f64 = self.all.iter().filter(|it| date < it.date).map(|it| it.factor).product();
+        steps * within_run(self.origin) / within_run(date)
     }
 }
 
@@ -88,11 +116,7 @@ impl Search<'_> {
     fn cut(&self, run: Range<usize>, runs: &mut Vec<Range<usize>>) {
         let lasts =
             |part: &Range<usize>| part.len() >= SEEN_COUNT_MIN && self.day_count(part) >= LASTING_DAY_COUNT;
-        let misfit = |part: &Range<usize>| {
-            let days = &self.days[part.clone()];
-            let middle = median_log(days);
-            days.iter().map(|it| (it.log - middle).abs() * it.weight).sum::<f64>()
-        };
+        let misfit = |part: &Range<usize>| misfit(&self.days[part.clone()]);
         let cuts = run.clone().map(|at| [run.start..at, at..run.end]).filter(|parts| parts.iter().all(lasts));
         let cuts = cuts.map(|parts| (parts.iter().map(misfit).sum::<f64>(), parts));
         match cuts.min_by(|one, other| one.0.total_cmp(&other.0)) {
@@ -119,6 +143,29 @@ impl Search<'_> {
         let by_chance = CHANCE_MULTIPLE * (variance(old_days) + variance(new_days)).sqrt();
         let in_contacts = (mean_level(new_days) / mean_level(old_days)).ln();
         ((new - old).abs() / FACTOR_MIN.ln().max(by_noise)).min(in_contacts.abs() / by_chance)
+    }
+
+    /// The least-squares line through a run. Without it, a ramp of one week would be learnt as the pattern of weekdays.
+    fn ramp(&self, run: &Range<usize>, shift: &LevelShift) -> Ramp {
+        let (days, level) = (&self.days[run.clone()], median_log(&self.days[run.clone()]));
+        let sum = |value: &dyn Fn(f64, f64) -> f64| {
+            let day = |it: &DayLevel| {
+                value(days_between(shift.date, it.date).into(), (it.log - level).clamp(-CLIP, CLIP))
+            };
+            days.iter().map(|it| day(it) * it.weight.powi(2)).sum::<f64>()
+        };
+        let middle = sum(&|age, _| age) / sum(&|_, _| 1.0);
+        let squares = sum(&|age, _| (age - middle).powi(2));
+        let slope = sum(&|age, log| (age - middle) * log) / squares;
+        // A gap after the run would carry the line too far.
+        let recent =
+            run.end < self.days.len() || days.last().is_some_and(|it| days_between(it.date, self.end) <= 3);
+        let residual = (sum(&|age, log| (log - slope * (age - middle)).powi(2))
+            - sum(&|_, log| log).powi(2) / sum(&|_, _| 1.0))
+        .max(0.0);
+        let noise = (residual / (days.len() - 2) as f64).sqrt().max(NOISE_MIN);
+        let moves = slope * shift.factor.ln().signum() * squares.sqrt() > SLOPE_MULTIPLE * noise;
+        Ramp { middle, slope: if recent && moves { slope } else { 0.0 } }
     }
 
     /// Whether the latest level is young, in a queue whose weeks go up and down by themselves.

@@ -121,11 +121,56 @@ fn a_shift_has_its_day_and_factor_and_its_days_are_not_unusual() {
 
 #[test]
 fn a_step_that_a_planner_has_entered_does_not_count_twice() {
-    let queue = Queue::step(1.4, 8);
-    let entered = made(adjustment(AdjustmentKind::Factor, 14_000, (-8, 30)), -20);
-    let company = CompanyForecaster { adjustments: vec![entered], ..queue.company(TODAY, 1) };
-    let ratio = totals(&company, 15)[14] / queue.mean(TODAY, 14);
-    assert!((0.95..1.15).contains(&ratio), "{ratio}");
+    let queue = Queue::step(1.4, 14);
+    for basis_points in [14_000, 10_500] {
+        let entered = made(adjustment(AdjustmentKind::Factor, basis_points, (-14, 30)), -1);
+        let company = CompanyForecaster { adjustments: vec![entered], ..queue.company(TODAY, 1) };
+        let ratio = totals(&company, 15)[14] / queue.mean(TODAY, 14);
+        assert!((0.95..1.05).contains(&ratio), "{basis_points}: {ratio}");
+    }
+}
+
+#[test]
+fn a_steady_ramp_is_forecast_from_where_it_has_arrived() {
+    for (noise, rise) in [(0.0, 0.4), (0.01, 0.3), (0.0, 0.06)] {
+        let ramp =
+            Queue { noise, ..Queue::new(move |lead| 1.0 + rise * f64::from(lead.clamp(-28, -1) + 28)) };
+        (0..7).for_each(|lead| ramp.check(&format!("{rise}, day {lead}"), lead..lead + 2, 0.08));
+    }
+}
+
+#[test]
+fn a_gap_or_test_calls_are_no_level_in_a_queue_of_any_size() {
+    for (usual, level, leads) in [
+        (10.0, 0.0, -8..0),
+        (15.0, 0.0, -3..0),
+        (15.0, 0.0, -18..-4),
+        (15.0, 0.0, -38..-7),
+        (1_000.0, 0.002, -15..0),
+    ] {
+        let what = format!("{usual} a day, but {level} of that on {leads:?}");
+        Queue { usual, ..Queue::new(move |lead| if leads.contains(&lead) { level } else { 1.0 }) }.check(
+            &what,
+            0..14,
+            0.12,
+        );
+    }
+}
+
+#[test]
+fn a_peak_that_differs_from_last_years_does_not_outlast_itself() {
+    for (last_year, this_year) in [(0.5, 1.0), (1.6, 1.0), (2.0, 1.3), (1.5, 1.8)] {
+        let level = move |lead: i32| match lead {
+            -385..-365 => last_year,
+            -20..0 => this_year,
+            _ => 1.0,
+        };
+        Queue { day_count: 420, ..Queue::new(level) }.check(
+            &format!("{last_year}, then {this_year}"),
+            3..24,
+            0.06,
+        );
+    }
 }
 
 #[test]
@@ -142,7 +187,8 @@ fn a_young_level_fades_in_a_queue_whose_weeks_swing_until_it_has_lasted_three_we
         })
     };
     swinging(8).check("its first days", 0..2, 0.08);
-    assert!(swinging(8).ratios(14..21).iter().all(|it| (0.65..0.85).contains(it)));
+    let ratios = swinging(8).ratios(14..21);
+    assert!(ratios.iter().all(|it| (0.65..0.85).contains(it)), "{ratios:.2?}");
     swinging(22).check("after three weeks", 14..21, 0.05);
 }
 
