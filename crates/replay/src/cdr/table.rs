@@ -189,7 +189,7 @@ impl<'a> Tables<'a> {
         }
         if !unused.is_empty() && are_intervals(&header, &self.legs[first_leg..]) {
             let reason = format!(
-                "{INTERVALS} --interval-column offered=HEADER. If each row is one call, pass --column call_id=HEADER"
+                "{INTERVALS} (--interval-column offered=HEADER). If each row is one call, pass --column call_id=HEADER"
             );
             return Err(Fault { file: file.name.clone(), line: None, reason });
         }

@@ -1,5 +1,6 @@
 //! What the columns of an interval report mean, by their headings.
 
+use jiff::tz::TimeZone;
 use trunkline_model::facts::workforce::IntervalImportKind;
 use trunkline_tables::duration::{Unit, split_unit, unit};
 
@@ -60,7 +61,7 @@ const MEANINGS: [(Meaning, &str, &str); 14] = [
     (
         Meaning::Offered,
         "offered",
-        "offered offer nco received queued incomingvolume incoming presented entered arrivals volume angeboten eingehend \
+        "offered offer nco received queued incomingvolume incoming inbound presented entered arrivals volume angeboten eingehend \
          eingehende поступило поступившие *",
     ),
     (
@@ -183,6 +184,20 @@ impl Heading {
 
     pub fn is_known(&self) -> bool {
         MEANINGS.iter().any(|(_, _, stems)| self.rank(stems).is_some())
+    }
+
+    /// Whether it names a part of a queue, as Genesys does.
+    pub fn is_part_of_queue(&self) -> bool {
+        ["skillset", "language"].contains(&self.stem.as_str())
+    }
+
+    /// The zone in `Time (EST)`.
+    pub fn zone(&self) -> Option<&str> {
+        let remark = self.text.split_once(['(', '['])?.1.trim_end_matches([')', ']']);
+        let abbreviated = (2..=4).contains(&remark.len())
+            && remark.bytes().all(|it| it.is_ascii_uppercase())
+            && remark.ends_with(['T', 'K']);
+        (abbreviated || (remark.len() > 10 && TimeZone::get(remark).is_ok())).then_some(remark)
     }
 
     pub fn is_of_calls(&self) -> bool {

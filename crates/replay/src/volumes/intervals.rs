@@ -1,6 +1,6 @@
 //! Settles what only all rows together show, and spreads their contacts over quarter-hours.
 
-use std::collections::{BTreeMap, HashSet};
+use std::collections::BTreeMap;
 
 use trunkline_model::facts::workforce::IntervalImportKind;
 use trunkline_model::vocabulary::{Channel, Millis};
@@ -10,13 +10,15 @@ use super::headings::{Basis, Meaning};
 use super::rows::{Row, RowSet};
 use super::table::Table;
 use super::times::{DAY, minute_of};
-use super::{IntervalReport, Options, Problem, Remedy};
+use super::{IntervalReport, Options, Problem, Remedy, SINGLE_CALLS};
 
 pub(super) const QUARTER: i64 = 15;
 /// Longer intervals, other than days, say too little about a day's profile.
 const LENGTH_MAX: i64 = 240;
-/// A queue with fewer intervals takes their length from the whole table.
-const OWN_LENGTH_COUNT_MIN: usize = 50;
+/// A queue's day with fewer intervals takes their length from the queue, and such a queue from the table.
+const OWN_LENGTH_COUNT_MIN: usize = 3;
+/// The handle time of fewer contacts may be anything.
+const PLAUSIBLE_COUNT_MIN: f64 = 50.0;
 /// An average handle time outside of this is in another unit than it seems, in milliseconds.
 const PLAUSIBLE_MS: std::ops::Range<f64> = 15_000.0..7_200_000.0;
 
@@ -62,11 +64,12 @@ pub(super) fn settle(
     report: &mut IntervalReport,
 ) -> Result<(), Problem> {
     if read.off_grid_count > read.rows.len() {
-        return Err(Problem::new(
-            None,
-            "these rows are single calls, not intervals: import them with `trunkline import`",
-        ));
+        return Err(Problem::new(None, SINGLE_CALLS));
     }
+    check_halves(&read.rows)?;
+    drop_day_sums(&mut read);
+    report.notices.append(&mut read.notices);
+    report.divided = read.queues.iter().any(|[.., words]| !words.is_empty());
     let usual = measure(&mut read)?;
     report.interval = Millis::from_secs(usual * 60);
     let bases = bases(table, &read.rows, options, &mut report.notices)?;
@@ -74,28 +77,23 @@ pub(super) fn settle(
     let now = now
         .filter(|_| options.kind == IntervalImportKind::History)
         .map(|it| minute_of(options.zone.to_datetime(it)));
-    let ends = table.place(Meaning::Start).is_none() && table.place(Meaning::End).is_some();
-    let (mut queues, mut seen) = (source_queues(&read.queues), HashSet::new());
-    let (mut future_count, mut added_count) = (0, 0);
+    let (mut queues, mut future_count) = (source_queues(&read.queues), 0);
     for row in &read.rows {
         let length = row.length.unwrap_or(usual);
-        let start = row.minute - if ends { length } else { 0 };
+        let start = row.minute - if read.ends { length } else { 0 };
         // Another zone's midnight lies up to half a day from ours.
         let start = if length == DAY { (start + DAY / 2).div_euclid(DAY) * DAY } else { start };
         if now.is_some_and(|now| start + length > now) {
             future_count += usize::from(row.offered > 0.0);
             continue;
         }
-        added_count += usize::from(!seen.insert((row.queue, start, length)));
+
         queues[row.queue].add(start, length, &volume(row, bases));
     }
     let RowSet { duplicate_count, total_count, .. } = read;
     let notices = [
         (duplicate_count, format!("rows that repeat another row, and count once: {duplicate_count}")),
-        (
-            added_count,
-            format!("rows with the queue and interval of another row, which are added to it: {added_count}"),
-        ),
+        (usize::from(read.ends), "the times are read as the ends of their intervals".to_owned()),
         (total_count, format!("rows of sums or titles, which are left out: {total_count}")),
         (future_count, format!("intervals that are not over yet, which are left out: {future_count}")),
     ];
@@ -107,6 +105,17 @@ pub(super) fn settle(
     }
     let mut total = Volume::default();
     queues.iter().for_each(|it| total.add(&it.total, 1.0));
+    for SourceQueue { label, total: own, .. } in queues.iter().filter(|it| it.total.handled < total.handled) {
+        if let Some(Millis(ms)) = own
+            .handle()
+            .filter(|it| own.handled >= PLAUSIBLE_COUNT_MIN && !PLAUSIBLE_MS.contains(&(it.0 as f64)))
+        {
+            report.notices.push(format!(
+                "the average handle time of `{label}` is {} s: check its unit",
+                (ms + 500) / 1_000
+            ));
+        }
+    }
     report.queues = queues;
     match total
         .handle()
@@ -123,18 +132,61 @@ pub(super) fn settle(
     }
 }
 
+/// Refuses times that go from 12:30 to 1:00, and never reach 13:00.
+fn check_halves(rows: &[Row]) -> Result<(), Problem> {
+    let hour = |row: &Row| row.minute.rem_euclid(DAY) / 60;
+    let wraps = |[one, next]: &[Row; 2]| {
+        (hour(one), hour(next)) == (12, 1) && one.minute - next.minute < DAY && one.minute > next.minute
+    };
+    if rows.iter().all(|it| (1..=12).contains(&hour(it))) && rows.array_windows().any(wraps) {
+        return Err(Problem::new(None, "the times have no AM or PM: export them with it, or with 24 hours"));
+    }
+    Ok(())
+}
+
+/// Drops the rows at midnight that have the sum of their queue's day, as pivot tables write them.
+fn drop_day_sums(read: &mut RowSet) {
+    let mut others = BTreeMap::<(usize, i64), (usize, f64)>::new();
+    for row in read.rows.iter().filter(|it| it.minute % DAY != 0 && it.offered > 0.0) {
+        let (count, sum) = others.entry((row.queue, row.minute - row.minute % DAY)).or_default();
+        (*count, *sum) = (*count + 1, *sum + row.offered);
+    }
+    let is_sum = |row: &Row| {
+        others
+            .get(&(row.queue, row.minute))
+            .is_some_and(|(count, sum)| *count >= 2 && (sum - row.offered).abs() < 0.5)
+    };
+    let (sum_count, midnight_count) = (
+        read.rows.iter().filter(|it| is_sum(it)).count(),
+        read.rows.iter().filter(|it| it.minute % DAY == 0).count(),
+    );
+    // In a small queue a midnight can equal the rest of its day by chance, but most do not.
+    if 2 * sum_count > midnight_count {
+        let row_count = read.rows.len();
+        read.rows.retain(|it| it.minute % DAY != 0);
+        read.total_count += row_count - read.rows.len();
+    }
+}
+
 /// Gives each row its length in minutes, and returns the most frequent one.
 fn measure(read: &mut RowSet) -> Result<i64, Problem> {
-    let mut starts = vec![Vec::new(); read.queues.len()];
-    read.rows.iter().filter(|it| it.length.is_none()).for_each(|it| starts[it.queue].push(it.minute));
-    let of_table = spacing(starts.concat()).0;
+    let (mut of_queues, mut of_days) = (vec![Vec::new(); read.queues.len()], BTreeMap::<_, Vec<i64>>::new());
+    let day = |row: &Row| (row.queue, row.minute.div_euclid(DAY));
+    for row in read.rows.iter().filter(|it| it.length.is_none()) {
+        of_queues[row.queue].push(row.minute);
+        of_days.entry(day(row)).or_default().push(row.minute);
+    }
+    let of_table = spacing(of_queues.concat()).0;
     let own = |starts: Vec<i64>| {
-        Some(spacing(starts)).filter(|it| it.1 >= OWN_LENGTH_COUNT_MIN).map_or(of_table, |it| it.0)
+        Some(spacing(starts)).filter(|it| it.1 >= OWN_LENGTH_COUNT_MIN && it.0 <= 60).map(|it| it.0)
     };
-    let (lengths, mut counts): (Vec<i64>, BTreeMap<i64, usize>) =
-        (starts.into_iter().map(own).collect(), BTreeMap::new());
+    let of_queues: Vec<i64> = of_queues.into_iter().map(|it| own(it).unwrap_or(of_table)).collect();
+    let of_days: BTreeMap<_, i64> =
+        of_days.into_iter().filter_map(|(day, it)| Some((day, own(it)?))).collect();
+    let mut counts = BTreeMap::<i64, usize>::new();
     for row in &mut read.rows {
-        *counts.entry(*row.length.get_or_insert(lengths[row.queue])).or_default() += 1;
+        let length = of_days.get(&day(row)).unwrap_or(&of_queues[row.queue]);
+        *counts.entry(*row.length.get_or_insert(*length)).or_default() += 1;
     }
     if counts.keys().any(|it| *it > LENGTH_MAX && *it != DAY) {
         return Err(Problem::new(
@@ -223,10 +275,23 @@ fn volume(row: &Row, bases: [Basis; 4]) -> Volume {
     Volume { contacts: row.offered, handled: if work_ms > 0.0 { row.handled } else { 0.0 }, work_ms }
 }
 
-fn source_queues(names: &[(String, String)]) -> Vec<SourceQueue> {
-    let several = names.iter().any(|(_, channel)| *channel != names[0].1);
-    let queue = |(name, channel): &(String, String)| SourceQueue {
-        label: if several { format!("{name} ({channel})").trim().to_owned() } else { name.clone() },
+fn source_queues(names: &[[String; 3]]) -> Vec<SourceQueue> {
+    let several = names.iter().any(|[_, channel, _]| *channel != names[0][1]);
+    let label = |[name, channel, words]: &[String; 3]| {
+        let details: Vec<&str> = [channel.as_str()]
+            .into_iter()
+            .filter(|_| several)
+            .chain([words.as_str()])
+            .filter(|it| !it.is_empty())
+            .collect();
+        if details.is_empty() {
+            name.clone()
+        } else {
+            format!("{name} ({})", details.join(", ")).trim().to_owned()
+        }
+    };
+    let queue = |key @ [name, channel, _]: &[String; 3]| SourceQueue {
+        label: label(key),
         name: name.clone(),
         channel: match bare(channel).as_str() {
             "voice" | "call" | "phone" | "callback" => Some(Channel::Voice),

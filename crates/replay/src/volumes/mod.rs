@@ -1,12 +1,13 @@
 //! The reader of interval reports: tables with the contacts and handle time of each quarter-hour, half-hour, hour or day
 //! (docs/reference/interval-reports.md).
 //!
-//! [`table`] finds the table, and [`headings`] says what its columns mean. [`rows`] and [`times`] read its rows, [`intervals`]
+//! [`table`] finds the table, and [`headings`] says what its columns mean. [`rows`], [`times`] and [`repeats`] read its rows, [`intervals`]
 //! settles what no single row shows, and [`plan`] gives the days of the company's queues.
 
 mod headings;
 mod intervals;
 mod plan;
+mod repeats;
 mod rows;
 mod table;
 mod times;
@@ -27,6 +28,7 @@ use self::table::Table;
 pub const ROW_COUNT_MAX: usize = 1_000_000;
 /// The rows that show whether a file is an interval report.
 const SAMPLE_ROW_COUNT: usize = 200;
+const SINGLE_CALLS: &str = "these rows are single calls, not intervals: import them with `trunkline import`";
 
 /// What the user says about a file.
 #[derive(Debug, Clone)]
@@ -97,6 +99,8 @@ pub struct IntervalReport {
     /// The zones in which times without an offset were read.
     pub local_zones: Vec<String>,
     pub queues: Vec<SourceQueue>,
+    /// Whether a column that is not read divides the queues, so that their sum may mean nothing.
+    pub divided: bool,
     pub problems: Vec<Problem>,
     /// What was assumed or left out.
     pub notices: Vec<String>,
@@ -149,6 +153,9 @@ impl IntervalReport {
             (table.name.to_owned(), table.layout, table.heading_line);
         let mapped = table.map(options);
         self.columns = table.columns();
+        if options.columns.is_empty() && mapped.is_err() && table.names_calls() {
+            return Err(Problem::new(None, SINGLE_CALLS));
+        }
         mapped?;
         let mut rows = RowReader::new(&table, options, ROW_COUNT_MAX + 1).read()?;
         (self.row_count, self.unreadable_count) = (rows.row_count, rows.unreadable_count);
@@ -168,8 +175,12 @@ impl IntervalReport {
         let Ok(table) = Table::find(std::slice::from_ref(file), IntervalImportKind::History) else {
             return false;
         };
+        let averaged = table
+            .place(Meaning::HandleTime)
+            .is_some_and(|it| table.headings[it].basis == Some(Basis::Average));
         let counts = |rows: RowSet| {
-            rows.rows.len() > 4 * rows.unreadable_count && rows.rows.iter().any(|it| it.offered > 1.0)
+            rows.rows.len() > 4 * rows.unreadable_count
+                && (averaged || rows.rows.iter().any(|it| it.offered > 1.0))
         };
         let mut options = Options::new(IntervalImportKind::History, TimeZone::UTC);
         table.check().is_ok()

@@ -37,11 +37,15 @@ impl IntervalReport {
         chosen: &BTreeMap<String, Option<QueueId>>,
         handle: Option<Millis>,
     ) -> ImportPlan {
-        let target = |source: &SourceQueue| {
+        let namesakes: Vec<Option<QueueId>> = self.queues.iter().map(|it| namesake(it, queues)).collect();
+        let target = |(source, own): (&SourceQueue, &Option<QueueId>)| {
             let idle = (source.total.contacts == 0.0).then_some(None);
-            chosen.get(&source.label).cloned().or_else(|| namesake(source, queues).map(Some)).or(idle)
+            // Only the user can say that two queues of the table are one.
+            let alone =
+                |queue_id: &QueueId| namesakes.iter().flatten().filter(|it| *it == queue_id).count() == 1;
+            chosen.get(&source.label).cloned().or_else(|| own.clone().filter(alone).map(Some)).or(idle)
         };
-        let targets: Vec<_> = self.queues.iter().map(target).collect();
+        let targets: Vec<_> = self.queues.iter().zip(&namesakes).map(target).collect();
         let mut plan = ImportPlan::default();
         let mut sources = BTreeMap::<&QueueId, Vec<&SourceQueue>>::new();
         for (source, queue_id) in
@@ -64,8 +68,9 @@ impl IntervalReport {
         }
         let undecided_count = targets.iter().filter(|it| it.is_none()).count();
         if undecided_count > 0 {
-            let message =
-                format!("queues of the table that need a queue here, or to be left out: {undecided_count}");
+            let message = format!(
+                "choose where each queue of the table goes, or leave it out; undecided: {undecided_count}"
+            );
             plan.problems.push(Problem::new(Remedy::Queues, message));
         } else if plan.total.contacts == 0.0 && self.problems.is_empty() {
             plan.problems.push(Problem::new(None, "there are no contacts to import"));

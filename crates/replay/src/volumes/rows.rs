@@ -1,9 +1,9 @@
 //! Reads the rows of a table of intervals.
 
-use std::collections::{HashMap, HashSet};
-use std::hash::{DefaultHasher, Hash, Hasher};
+use std::borrow::Cow;
+use std::collections::HashMap;
 
-use jiff::civil::DateTime;
+use jiff::civil::{Date, DateTime};
 use jiff::tz::TimeZone;
 use trunkline_model::facts::workforce::IntervalImportKind;
 use trunkline_tables::datetime::{Moment, moment};
@@ -13,13 +13,16 @@ use trunkline_tables::rows::{Field, bare};
 use trunkline_tables::values::{RowError, billionths, span, whole};
 
 use super::headings::{Basis, Layout, Meaning};
+use super::repeats::{Repeat, Repeats};
 use super::table::Table;
-use super::times::{DAY, clock_of, length, minute_of, on_grid, time_of_day, with_slashes};
+use super::times::{DAY, clock_of, length, minute_of, on_grid, time_of_day, with_half, with_slashes};
 use super::{Options, Problem, Remedy};
 
 const LISTED_COUNT_MAX: usize = 20;
 const CONTACT_COUNT_MAX: f64 = 1_000_000.0;
 const QUEUE_COUNT_MAX: usize = 1_000;
+/// Each further column that divides the queues takes another pass over the table.
+const DIVIDING_COUNT_MAX: usize = 3;
 const YEARS: std::ops::Range<i16> = 1990..2100;
 /// How rows of sums begin, in the place of a date, time or queue.
 const TOTALS: [&str; 9] =
@@ -42,8 +45,11 @@ pub(super) struct Row {
 #[derive(Debug, Default)]
 pub(super) struct RowSet {
     pub rows: Vec<Row>,
-    /// The names and channels.
-    pub queues: Vec<(String, String)>,
+    /// The name and channel of each, and its words in the columns that divide the queues.
+    pub queues: Vec<[String; 3]>,
+    /// Whether the times are the ends of their intervals.
+    pub ends: bool,
+    pub notices: Vec<String>,
     pub row_count: usize,
     pub unreadable_count: usize,
     pub unreadable: Vec<(usize, String)>,
@@ -52,6 +58,13 @@ pub(super) struct RowSet {
     pub duplicate_count: usize,
     pub total_count: usize,
     pub local_zones: Vec<String>,
+}
+
+/// A time as the table has it.
+struct WrittenTime {
+    minute: i64,
+    /// Whether the clocks show it twice.
+    twice: bool,
 }
 
 enum RowFault {
@@ -75,7 +88,13 @@ pub(super) struct RowReader<'a> {
     /// The date and queue of the row above, which a grouped report does not repeat.
     above: [String; 2],
     zones: HashMap<String, TimeZone>,
-    queues: HashMap<(String, String), usize>,
+    queues: HashMap<[String; 3], usize>,
+    /// Whether times are written as `830`, so that `30` is half past midnight.
+    compact: bool,
+    last_day: Option<Date>,
+    /// The columns that are not read, and tell rows of one queue and interval apart.
+    dividing: Vec<usize>,
+    notices: Vec<String>,
     read: RowSet,
 }
 
@@ -92,6 +111,10 @@ impl<'a> RowReader<'a> {
             above: Default::default(),
             zones: HashMap::new(),
             queues: HashMap::new(),
+            compact: false,
+            last_day: None,
+            dividing: Vec::new(),
+            notices: Vec::new(),
             read: RowSet::default(),
         };
         reader.survey();
@@ -105,38 +128,85 @@ impl<'a> RowReader<'a> {
 
     /// Looks at all rows for what a single row does not show.
     fn survey(&mut self) {
-        let mut evidence = Evidence::default();
+        let (mut evidence, mut grouped) = (Evidence::default(), None);
         for cells in self.table.records().take(self.row_count_max).filter_map(|(_, it)| it.ok()) {
             for meaning in [Meaning::Date, Meaning::Start, Meaning::End] {
                 evidence.date(&with_slashes(self.cell(&cells, meaning)));
             }
             let figures = Meaning::COUNTS.into_iter().chain(Meaning::DURATIONS);
             figures.for_each(|it| evidence.number(self.cell(&cells, it)));
-            self.timed |= !self.cell(&cells, self.time_column()).is_empty();
+            let (time, count) = (self.cell(&cells, self.time_column()), self.cell(&cells, Meaning::Offered));
+            self.timed |= !time.is_empty();
+            self.compact |= (3..=4).contains(&time.len()) && time.parse::<u16>().is_ok();
+            if grouped.is_none()
+                && matches!(billionths("", count, Notation::default()), Err(RowError::TwoMeanings(_)))
+            {
+                grouped = Some(count.to_owned());
+            }
         }
         self.notation = evidence.complete(self.options.notation);
-        if self.table.layout == Some(Layout::Iex) {
-            self.notation.date_order.get_or_insert(DateOrder::Mdy);
+        if self.table.layout == Some(Layout::Iex) && self.notation.date_order.is_none() {
+            self.notation.date_order = Some(DateOrder::Mdy);
+            self.notices.push("dates are read with the month first, as IEX writes them".to_owned());
+        }
+        if let Some(count) = grouped.filter(|it| self.notation.decimal_mark.is_none() && self.is_grouped(it))
+        {
+            self.notices.push(format!("`{count}` is read as a whole number"));
         }
     }
 
+    /// Whether the mark in a count such as `1.234` groups digits. Contacts that came are whole, unless the file is English CSV.
+    fn is_grouped(&self, count: &str) -> bool {
+        self.options.kind == IntervalImportKind::History
+            && (count.contains(',') || self.table.separator != ',')
+    }
+
     pub fn read(mut self) -> Result<RowSet, Problem> {
-        let (table, mut seen) = (self.table, HashSet::new());
-        for (line, cells) in table.records().take(self.row_count_max) {
+        while !self.pass()? {
+            (self.read, self.above, self.zones, self.queues, self.last_day) = Default::default();
+        }
+        for place in &self.dividing {
+            let name = self.table.name_of(*place);
+            self.notices.push(format!(
+                "rows of one queue and interval differ in `{name}`, so each value of it is listed as a queue"
+            ));
+        }
+        self.read.ends |= self.time_column() == Meaning::End && self.has(Meaning::End);
+        Ok(RowSet { notices: self.notices, ..self.read })
+    }
+
+    /// Reads all rows; `false` when it has found a column that divides the queues, and has to begin again.
+    fn pass(&mut self) -> Result<bool, Problem> {
+        let (table, mut repeats) = (self.table, Repeats::new(self.table));
+        for (index, (line, cells)) in table.records().take(self.row_count_max).enumerate() {
             self.read.row_count += 1;
             let row = cells.map_err(RowFault::Unreadable).and_then(|cells| Ok((self.row(&cells)?, cells)));
             match row {
-                Ok(((row, ambiguous), cells)) => {
-                    let mut key = |occurrence: u8| {
-                        let mut hasher = DefaultHasher::new();
-                        (row.queue, row.minute, &cells, occurrence).hash(&mut hasher);
-                        seen.insert(hasher.finish())
-                    };
-                    // The hour in which the clocks go back may have the same figures twice.
-                    if key(0) || (ambiguous && key(1)) {
-                        self.read.rows.push(row);
-                    } else {
-                        self.read.duplicate_count += 1;
+                Ok(((row, written), cells)) => {
+                    let interval = (row.queue, written.minute, row.length);
+                    match repeats.note(interval, written.twice, (index, line), &cells) {
+                        Repeat::No => self.read.rows.push(row),
+                        Repeat::Duplicate => self.read.duplicate_count += 1,
+                        Repeat::Conflict { line: earlier } => {
+                            self.refuse(
+                                line,
+                                format!("line {earlier} has other figures for this queue and interval"),
+                            );
+                        }
+                        Repeat::Other { index } => {
+                            let earlier =
+                                table.records().nth(index).and_then(|(_, it)| it.ok()).unwrap_or_default();
+                            let new: Vec<usize> = repeats
+                                .differences(&earlier, &cells)
+                                .filter(|it| !self.dividing.contains(it))
+                                .collect();
+                            if new.is_empty() || self.dividing.len() >= DIVIDING_COUNT_MAX {
+                                let message = "the table has several rows for a queue and interval: export one for each";
+                                return Err(Problem::new(None, format!("line {line}: {message}")));
+                            }
+                            self.dividing.push(new[0]);
+                            return Ok(false);
+                        }
                     }
                 }
                 Err(RowFault::Total) => self.read.total_count += 1,
@@ -150,7 +220,7 @@ impl<'a> RowReader<'a> {
                 Err(RowFault::Unreadable(why)) => self.refuse(line, why),
             }
         }
-        Ok(self.read)
+        Ok(true)
     }
 
     fn refuse(&mut self, line: usize, why: String) {
@@ -177,8 +247,7 @@ impl<'a> RowReader<'a> {
         if self.has(Meaning::Start) { Meaning::Start } else { Meaning::End }
     }
 
-    /// A row, and whether its local time occurs twice.
-    fn row(&mut self, cells: &[Field<'_>]) -> Result<(Row, bool), RowFault> {
+    fn row(&mut self, cells: &[Field<'_>]) -> Result<(Row, WrittenTime), RowFault> {
         let [date, queue, time] =
             [Meaning::Date, Meaning::Queue, self.time_column()].map(|it| self.cell(cells, it));
         let is_total = |text: &str| {
@@ -200,7 +269,7 @@ impl<'a> RowReader<'a> {
         if cut_off || cells.iter().skip(expected).any(|it| !it.is_empty()) {
             return Err(RowFault::Unreadable(format!("expected {expected} fields, found {found}")));
         }
-        let (minute, mut length, ambiguous) = self.time(cells, self.time_column())?;
+        let (minute, mut length, written_time) = self.time(cells, self.time_column())?;
         let written = self.cell(cells, Meaning::Interval);
         if !written.is_empty() {
             length =
@@ -219,13 +288,25 @@ impl<'a> RowReader<'a> {
         for (value, meaning) in durations_ms.iter_mut().zip(Meaning::DURATIONS).filter(|_| handled > 0.0) {
             *value = self.duration(cells, meaning)?;
         }
-        let queue = self.queue(self.cell(cells, Meaning::Channel))?;
-        Ok((Row { queue, minute, length, offered, handled, durations_ms }, ambiguous))
+        if queue.is_empty() && self.has(Meaning::Queue) {
+            let others = self.read.rows.iter().rev().take_while(|it| it.minute == minute);
+            if others
+                .map(|it| it.offered)
+                .reduce(|sum, it| sum + it)
+                .is_some_and(|sum| (sum - offered).abs() < 0.5)
+            {
+                return Err(RowFault::Total);
+            }
+        }
+        let queue = self.queue(cells)?;
+        Ok((Row { queue, minute, length, offered, handled, durations_ms }, written_time))
     }
 
-    fn queue(&mut self, channel: &str) -> Result<usize, RowFault> {
-        let short = |text: &str| text.chars().take(200).collect::<String>();
-        let key = (short(&self.above[1]), short(channel));
+    fn queue(&mut self, cells: &[Field<'_>]) -> Result<usize, RowFault> {
+        let words: Vec<&str> =
+            self.dividing.iter().map(|it| cells.get(*it).map_or("", AsRef::as_ref)).collect();
+        let key = [&self.above[1], self.cell(cells, Meaning::Channel), &words.join(", ")]
+            .map(|it| it.chars().take(200).collect::<String>());
         let place = *self.queues.entry(key.clone()).or_insert(self.read.queues.len());
         if place == QUEUE_COUNT_MAX {
             return Err(RowFault::Open(
@@ -241,6 +322,10 @@ impl<'a> RowReader<'a> {
 
     fn unexpected(&self, meaning: Meaning, text: &str, expected: &str) -> RowFault {
         RowFault::Unreadable(format!("{}: expected {expected}, found `{text:.80}`", self.name(meaning)))
+    }
+
+    fn off_grid(&self, meaning: Meaning, text: &str) -> RowFault {
+        RowFault::OffGrid(format!("{}: `{text:.80}` is not the start of an interval", self.name(meaning)))
     }
 
     fn ambiguous(&self, meaning: Meaning, text: &str, remedy: Remedy) -> RowFault {
@@ -259,14 +344,22 @@ impl<'a> RowReader<'a> {
         })
     }
 
-    /// The minute of a column's time, the interval's length if the text shows it, and whether the time occurs twice.
-    fn time(&mut self, cells: &[Field<'_>], column: Meaning) -> Result<(i64, Option<i64>, bool), RowFault> {
+    /// The minute of a column's time, the interval's length if the text shows it, and the time as it is written.
+    fn time(
+        &mut self,
+        cells: &[Field<'_>],
+        column: Meaning,
+    ) -> Result<(i64, Option<i64>, WrittenTime), RowFault> {
         let (text, date) = (self.cell(cells, column), self.above[0].clone());
         let (column, text) = if text.is_empty() { (Meaning::Date, date.as_str()) } else { (column, text) };
-        let off_grid = || {
-            RowFault::OffGrid(format!("{}: `{text:.80}` is not the start of an interval", self.name(column)))
+
+        let following = self.columns[column as usize].as_ref().and_then(|(place, _)| cells.get(place + 1..));
+        let clock = match text.parse::<u8>() {
+            Ok(minute) if self.compact => Cow::Owned(format!("{minute:04}")),
+            _ => with_half(text, following.unwrap_or_default()),
         };
-        let (moment, length) = match time_of_day(text).filter(|_| column != Meaning::Date) {
+        let clock = if column == Meaning::Date { None } else { time_of_day(&clock) };
+        let (moment, length) = match clock {
             Some(_) if !self.has(Meaning::Date) => {
                 return Err(RowFault::Open(
                     Remedy::Columns,
@@ -280,7 +373,13 @@ impl<'a> RowReader<'a> {
                     Moment::Instant(at) => clock_of(at.0 / 60_000 + DAY / 2).date(),
                     Moment::Time(_) => return Err(self.unexpected(Meaning::Date, &date, "a date")),
                 };
-                (Moment::Local(clock_of(minute_of(day.into()) + minute), None), length)
+                // An interval that ends at `00:00` is the last of its day, in a table that has begun the day.
+                let closes = column == Meaning::End && minute == 0 && self.last_day == Some(day);
+                self.last_day = Some(day);
+                (
+                    Moment::Local(clock_of(minute_of(day.into()) + if closes { DAY } else { minute }), None),
+                    length,
+                )
             }
             None => {
                 let (start, end) =
@@ -296,43 +395,53 @@ impl<'a> RowReader<'a> {
                 TimeZone::UTC.to_datetime(jiff::Timestamp::from_millisecond(at.0).unwrap_or_default()),
                 Some(true),
             ),
-            Moment::Time(_) => return Err(off_grid()),
+            Moment::Time(_) => return Err(self.off_grid(column, text)),
         };
         if !YEARS.contains(&written.year()) {
             return Err(self.unexpected(column, text, "a date and time"));
         } else if !on_grid(written.time()) {
-            return Err(off_grid());
+            return Err(self.off_grid(column, text));
         }
+        // Hours from 1 to 24 are the ends of intervals.
+        self.read.ends |= clock == Some((DAY, None));
+        let mut written_time = WrittenTime { minute: minute_of(written), twice: false };
         let zone = match is_instant {
             // A spreadsheet writes a midnight among times as a date, so only the table shows what a date alone is.
-            None if !self.timed => return Ok((minute_of(written), None, false)),
+            None if !self.timed => return Ok((written_time.minute, None, written_time)),
             Some(true) => TimeZone::UTC,
             _ => self.zone(cells, column)?,
         };
         let at = zone.to_ambiguous_timestamp(written);
-        let ambiguous = at.is_ambiguous();
+        written_time.twice = at.is_ambiguous();
         let local = match at.compatible() {
             Ok(at) if zone != self.options.zone => self.options.zone.to_datetime(at),
             _ => written,
         };
-        Ok((minute_of(local), length, ambiguous))
+        Ok((minute_of(local), length, written_time))
     }
 
     fn zone(&mut self, cells: &[Field<'_>], column: Meaning) -> Result<TimeZone, RowFault> {
-        let in_utc = |it: Meaning| {
-            self.table.place(it).is_some_and(|it| self.table.headings[it].unit == Some(Unit::Utc))
+        let table = self.table;
+        let of_heading = |it: Meaning| {
+            let heading = &table.headings[table.place(it)?];
+            if heading.unit == Some(Unit::Utc) { Some("UTC") } else { heading.zone() }
         };
-        let named =
-            if in_utc(column) || in_utc(Meaning::Date) { "UTC" } else { self.cell(cells, Meaning::TimeZone) };
+        let named = of_heading(column)
+            .or_else(|| of_heading(Meaning::Date))
+            .unwrap_or_else(|| self.cell(cells, Meaning::TimeZone));
         if let Some(zone) = self.zones.get(named) {
             return Ok(zone.clone());
         }
         let zone = match &self.options.file_zone {
             Some(zone) => zone.clone(),
             None if named.is_empty() => self.options.zone.clone(),
-            None => TimeZone::get(named).map_err(|_| {
-                RowFault::Open(Remedy::TimeZone, format!("`{named:.80}` is not a time zone: choose one"))
-            })?,
+            // `EST` is in the database, but people write it in summer too.
+            None => TimeZone::get(named)
+                .ok()
+                .filter(|_| named.contains('/') || ["UTC", "GMT", "CET"].contains(&named))
+                .ok_or_else(|| {
+                    RowFault::Open(Remedy::TimeZone, format!("`{named:.80}` is not a time zone: choose one"))
+                })?,
         };
         let name = zone.iana_name().unwrap_or("UTC").to_owned();
         if !self.read.local_zones.contains(&name) {
@@ -345,8 +454,7 @@ impl<'a> RowReader<'a> {
     fn count(&self, cells: &[Field<'_>], meaning: Meaning) -> Result<f64, RowFault> {
         let text = self.cell(cells, meaning);
         let number = match billionths("", text, self.notation) {
-            // Contacts that came are whole, so the mark in `1,234` groups digits.
-            Err(RowError::TwoMeanings(_)) if self.options.kind == IntervalImportKind::History => {
+            Err(RowError::TwoMeanings(_)) if self.is_grouped(text) => {
                 whole("", text).ok().and_then(|it| it.parse::<f64>().ok())
             }
             Err(RowError::TwoMeanings(_)) => return Err(self.ambiguous(meaning, text, Remedy::DecimalMark)),
@@ -363,7 +471,11 @@ impl<'a> RowReader<'a> {
         let Some((place, _)) = self.columns[meaning as usize].as_ref().filter(|_| !text.is_empty()) else {
             return Ok(0.0);
         };
-        let heading = &self.table.headings[*place];
+        // Avaya CMS writes fifty seconds as `:50`.
+        let (heading, text) = (
+            &self.table.headings[*place],
+            &if text.starts_with(':') { format!("0{text}").into() } else { Cow::Borrowed(text) },
+        );
         // No contact takes hours, so an average of `4:30` has minutes and seconds.
         let format = (heading.basis != Some(Basis::Total)).then_some(DurationFormat::MinutesSeconds);
         let length =

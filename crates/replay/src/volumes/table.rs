@@ -23,6 +23,7 @@ pub(super) struct Table<'a> {
     pub name: &'a str,
     pub layout: Option<Layout>,
     pub heading_line: usize,
+    pub separator: char,
     pub headings: Vec<Heading>,
     meanings: Vec<Option<Meaning>>,
     /// The cells of the heading row, which joined files repeat.
@@ -65,12 +66,21 @@ impl<'a> Table<'a> {
             {
                 *free = Some(side);
             }
-            headings.extend([axis, Meaning::Offered].map(|it| Heading::new(it.as_str())));
+            headings.extend([Heading::default(), Heading::default()]);
             meanings.extend([Some(axis), Some(Meaning::Offered)]);
         }
         let layout = Layout::of(&headings);
-        let mut table =
-            Self { name: &text.name, layout, heading_line, headings, meanings, heading_cells, rows, grid };
+        let mut table = Self {
+            name: &text.name,
+            layout,
+            heading_line,
+            separator,
+            headings,
+            meanings,
+            heading_cells,
+            rows,
+            grid,
+        };
         if table.meanings.iter().all(Option::is_none) && table.heading_cells.iter().any(|it| is_date(it)) {
             (table.heading_line, table.rows) = (0, from_first);
             table.headings.fill(Heading::default());
@@ -120,6 +130,10 @@ impl<'a> Table<'a> {
 
     pub fn place(&self, meaning: Meaning) -> Option<usize> {
         self.meanings.iter().position(|it| *it == Some(meaning))
+    }
+
+    pub fn unread(&self) -> impl Iterator<Item = usize> {
+        (0..self.meanings.len()).filter(|it| self.meanings[*it].is_none())
     }
 
     /// A column's heading, or else its number.

@@ -7,6 +7,7 @@ use jiff::civil::{Date, DateTime, Time, date};
 use trunkline_tables::datetime::{Moment, moment};
 use trunkline_tables::duration::{DurationFormat, Unit, duration};
 use trunkline_tables::notation::Notation;
+use trunkline_tables::rows::Field;
 
 pub(super) const DAY: i64 = 1_440;
 const EPOCH: DateTime = date(1970, 1, 1).at(0, 0, 0, 0);
@@ -34,9 +35,32 @@ pub(super) fn time_of_day(text: &str) -> Option<(i64, Option<i64>)> {
     let Some((start, end)) = text.split_once(['-', '–']).or_else(|| text.split_once(" to ")) else {
         return Some((single_time(text).filter(|it| it % 5 == 0)?, None));
     };
-    let (start, end) = (single_time(start.trim()).filter(|it| it % 5 == 0)?, single_time(end.trim())?);
+    let bare_start = !has_half(start);
+    let (mut start, halved, end) =
+        (single_time(start.trim()).filter(|it| it % 5 == 0)?, has_half(end), single_time(end.trim())?);
+    // In `12:30-1:00PM` only the end says which half of the day it is.
+    if bare_start && halved && start < 13 * 60 {
+        start = [start % (DAY / 2), start % (DAY / 2) + DAY / 2]
+            .into_iter()
+            .min_by_key(|it| (end - it).rem_euclid(DAY))?;
+    }
     // `08:00-08:29` names the last minute.
     Some((start, Some(((end - start).rem_euclid(DAY) + 1) / 5 * 5).filter(|it| *it > 0)))
+}
+
+pub(super) fn has_half(text: &str) -> bool {
+    text.trim_end_matches('.').ends_with(['m', 'M']) && text.contains(['a', 'A', 'p', 'P'])
+}
+
+/// A time with the `PM` of one of the cells after it: a column of its own, or the interval's end as in Avaya CMS.
+pub(super) fn with_half<'a>(text: &'a str, following: &[Field<'_>]) -> Cow<'a, str> {
+    let half = |cell: &Field<'_>| match cell.len() {
+        _ if !has_half(cell) => None,
+        2 => Some(format!("{text} {cell}")),
+        _ => single_time(cell).map(|_| format!("{text}-{cell}")),
+    };
+    let bare = text.len() <= 8 && !has_half(text) && !text.contains('-');
+    following.iter().take(2).filter(|_| bare).find_map(half).map_or(text.into(), Cow::Owned)
 }
 
 fn single_time(text: &str) -> Option<i64> {

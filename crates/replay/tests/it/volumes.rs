@@ -207,6 +207,58 @@ fn intervals_of_any_length_and_grids_become_quarter_hours() {
 }
 
 #[test]
+fn each_queue_and_day_has_its_own_length_of_intervals() {
+    let text = "Time,Queue,Calls\n2026-01-14 9:00,a,1\n2026-01-14 9:15,a,0\n2026-01-14 9:30,a,0\n2026-01-15 9:00,a,4\n\
+                2026-01-15 9:30,a,0\n2026-01-15 10:00,a,0\n2026-01-16 9:00,b,4\n2026-01-16 10:00,b,0\n2026-01-16 11:00,b,0\n";
+    let expected = [
+        "2026-01-14 9:00=1/0",
+        "2026-01-15 9:00=2/0 9:15=2/0",
+        "2026-01-16 9:00=1/0 9:15=1/0 9:30=1/0 9:45=1/0",
+    ];
+    assert_eq!(days(text, &history()), expected);
+}
+
+#[test]
+fn every_way_to_write_a_time_gives_the_same_quarter_hours() {
+    let (noon, night) = ("2026-01-14 12:45=1/50 13:00=2/50", "2026-01-14 23:30=1/50 23:45=2/50");
+    for (headings, one, next, expected) in [
+        ("Time,,", "12:45,-,1:00PM", "1:00,-,1:15PM", noon),
+        ("Time", "12:45- 1:00PM", "1:00- 1:15PM", noon),
+        ("Time,AM/PM", "12:45,PM", "1:00,pm", noon),
+        ("Time (Europe/London)", "11:45", "12:00", noon),
+        ("Time", "45", "100", "2026-01-14 0:45=1/50 1:00=2/50"),
+        ("Interval End", "23:45", "00:00", night),
+        ("Time", "23:45", "24:00", night),
+    ] {
+        let text = format!("Date,{headings},Calls,AHT\n2026-01-14,{one},1,:50\n2026-01-14,{next},2,:50\n");
+        assert_eq!(days(&text, &history()), [expected], "{text}");
+    }
+}
+
+#[test]
+fn rows_of_sums_without_a_label_are_left_out() {
+    for text in [
+        "Interval,Calls\n2026-01-14,8\n2026-01-14 9:00,3\n2026-01-14 9:15,5\n",
+        "Time,Queue,Calls\n2026-01-14 9:00,a,1\n2026-01-14 9:00,b,2\n2026-01-14 9:00,,3\n2026-01-14 9:15,a,5\n2026-01-14 9:15,,5\n",
+    ] {
+        assert_eq!(days(text, &history()), ["2026-01-14 9:00=3/0 9:15=5/0"], "{text}");
+    }
+}
+
+#[test]
+fn rows_of_one_queue_and_interval_are_added_up_only_by_the_users_choice() {
+    let text = "Time,Queue,Site,Direction,Calls\n2026-01-14 9:00,Sales,Cork,In,3\n2026-01-14 9:00,Sales,Cork,Out,5\n\
+                2026-01-14 9:15,Sales+,Cork,In,1\n2026-01-14 9:00,Sales,Cork,In,4\n";
+    let report = read(text, &history());
+    let labels: Vec<&str> = report.queues.iter().map(|it| it.label.as_str()).collect();
+    assert_eq!(
+        (labels, plan(&report).targets),
+        (vec!["Sales (In)", "Sales (Out)", "Sales+ (In)"], vec![None; 3])
+    );
+    assert_eq!(report.unreadable, [(5, "line 2 has other figures for this queue and interval".to_owned())]);
+}
+
+#[test]
 fn the_hour_that_comes_twice_is_added_up_in_any_zone() {
     let expected = ["2026-10-25 2:00=6/0 2:15=1/0 3:00=5/0"];
     for text in [
@@ -292,6 +344,9 @@ fn what_the_file_does_not_show_is_asked_for() {
 fn what_is_no_interval_report_says_why() {
     for (text, said) in [
         ("", "the file is empty"),
+        ("Date,Time,Calls\n2026-01-14,12:30,1\n2026-01-14,1:00,1\n", "no AM or PM"),
+        ("Call ID,Time,Talk\na1,2026-01-14 9:01,60\n", "single calls"),
+        ("Date,Time (EST),Calls\n2026-01-14,9:00,1\n", "`EST` is not a time zone"),
         ("Date,Calls\n", "no row of the table can be read"),
         ("Date,Queue\n2026-01-14,a\n", "no column has the number of contacts"),
         ("Queue,Calls\na,5\n", "no column has the date"),

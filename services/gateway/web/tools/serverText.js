@@ -24,6 +24,7 @@ const UNSHOWN = [
   // Words that are searched for in text.
   /^crates\/connectors\/src\/(mail\/(kind|quotation|refusal)|sms\/keywords)|\/card_number\/|^crates\/articles\/src\/html/,
   /^crates\/rules\/(speech\/|ranking\/src\/terms|dialler\/src\/place\/zone_names)/,
+  /^crates\/replay\/src\/volumes\/headings/,
   // Words that text-to-speech speaks.
   /^crates\/rules\/spoken\//,
   // Prompts of the language model, and why a draft waits, which only the operator's log has.

@@ -4,7 +4,7 @@ use std::collections::BTreeMap;
 
 use clap::Args;
 use jiff::tz::TimeZone;
-use trunkline_model::facts::workforce::IntervalImportKind;
+use trunkline_model::facts::workforce::{ImportedDay, IntervalImportKind};
 use trunkline_model::vocabulary::QueueId;
 use trunkline_replay::volumes::{Basis, DURATION_UNITS, IntervalReport, Meaning, Options, Problem, Remedy};
 use trunkline_tables::duration::Unit;
@@ -58,11 +58,37 @@ impl IntervalArgs {
                 eprintln!("{}: skipped, because this sheet has no table of intervals", file.name);
                 continue;
             }
+            if self.interval_column.is_empty() && !IntervalReport::recognizes(file) && report.row_count == 0 {
+                return Err(Failure::world(format!(
+                    "{}: this is no interval report: give call logs and reports separately",
+                    file.name
+                )));
+            }
             tell(&report, &file.name)?;
+            if report.divided && queues.is_empty() {
+                let labels: Vec<&str> = report.queues.iter().map(|it| it.label.as_str()).collect();
+                return Err(Failure::usage(format!(
+                    "{}: choose with --queue among `{}`",
+                    file.name,
+                    labels.join("`, `")
+                )));
+            }
+            let known_count = days.len();
             for source in report.queues.iter().filter(|it| queues.is_empty() || queues.contains(&it.label)) {
                 let next = QueueId::from_name(&ids.len().to_string())
                     .map_err(|why| Failure::world(why.to_string()))?;
                 days.extend(report.days(ids.entry(source.label.clone()).or_insert(next), &[source], None));
+            }
+            // Such files may be different queues or two exports of one. Their first and last day may be parts of one day.
+            let (earlier, own) = days.split_at(known_count);
+            let shared = |day: &&ImportedDay| {
+                earlier.iter().any(|it| (&it.queue_id, &it.date) == (&day.queue_id, &day.date))
+            };
+            if report.queues.iter().all(|it| it.label.is_empty()) && own.iter().filter(shared).count() > 2 {
+                return Err(Failure::world(format!(
+                    "{}: an earlier file has the same days: give both a column `queue`",
+                    file.name
+                )));
             }
         }
         if let Some(unknown) = queues.iter().find(|it| !ids.contains_key(*it)) {

@@ -21,11 +21,12 @@ use crate::api::{Answer, blocking, id, invalid};
 use crate::service::Context;
 
 const FILE_NAME_LEN_MAX: usize = 200;
+const SMALL_BYTES_MAX: usize = 300_000;
 
 pub(crate) struct ImportApi {
     context: Context,
-    /// One file is read at a time, because the largest takes some hundred megabytes.
-    reading: Arc<Semaphore>,
+    /// One small and one large file are read at a time: the largest takes some hundred megabytes, and holds up no small one.
+    reading: [Arc<Semaphore>; 2],
 }
 
 #[tonic::async_trait]
@@ -124,7 +125,7 @@ impl IntervalImportService for ImportApi {
 
 impl ImportApi {
     pub fn new(context: Context) -> Self {
-        Self { context, reading: Arc::new(Semaphore::new(1)) }
+        Self { context, reading: [(); 2].map(|()| Arc::new(Semaphore::new(1))) }
     }
 
     async fn read(&self, company_id: &CompanyId, file: api::IntervalFile) -> Result<IntervalFile, Status> {
@@ -138,14 +139,18 @@ impl ImportApi {
             });
             Ok((queues.collect::<Vec<_>>(), zone_of(directory, now)?, now))
         })?;
-        let permit = Arc::clone(&self.reading).acquire_owned().await;
+        let permit = Arc::clone(&self.reading[usize::from(file.content.len() > SMALL_BYTES_MAX)])
+            .acquire_owned()
+            .await;
         let read = blocking(move || {
             let _permit = permit;
             IntervalFile::read(&file, &queues, zone, now)
         });
         let mut file = read.await?;
-        let admitted =
-            self.context.read(|rows, _, _| Ok(Imports(rows).admit(company_id, file.plan.days.len())))?;
+        let (admitted, earlier) = self.context.read(|rows, _, _| {
+            Ok((Imports(rows).admit(company_id, file.plan.days.len()), Imports(rows).of(company_id)))
+        })?;
+        file.note_overlaps(&earlier);
         file.plan.problems.extend(admitted.err().map(|why| Problem::new(None, why.to_string())));
         Ok(file)
     }

@@ -5,7 +5,7 @@ use std::collections::BTreeMap;
 use jiff::tz::TimeZone;
 use tonic::Status;
 use trunkline_model::facts::calendar::time_zone;
-use trunkline_model::facts::workforce::{ImportedDay, IntervalImportKind};
+use trunkline_model::facts::workforce::{ImportedDay, IntervalImport, IntervalImportKind};
 use trunkline_model::vocabulary::{Millis, QueueId, Timestamp};
 use trunkline_proto::convert::workforce::interval_import_kind;
 use trunkline_replay::volumes::{
@@ -16,13 +16,14 @@ use trunkline_tables::notation::{DateOrder, DecimalMark, Notation};
 use trunkline_tables::text::{Text, encoding};
 use trunkline_workforce_api::v1 as api;
 use trunkline_workforce_rules::forecast::{
-    HISTORY_DAY_COUNT_MAX, HISTORY_DAY_COUNT_MIN, ImportRejection, add_days, local_slot,
+    HISTORY_DAY_COUNT_MAX, HISTORY_DAY_COUNT_MIN, ImportRecord, ImportRejection, add_days, local_slot,
 };
 
 use crate::api::{invalid, optional_id};
 
 const FILE_BYTES_MAX: usize = 10_000_000;
 const UNPACKED_BYTES_MAX: usize = 100_000_000;
+const OVERLAP_COUNT_MAX: usize = 3;
 const HANDLE_MAX: Millis = Millis::from_secs(8 * 3_600);
 
 /// A file as it was read for one company.
@@ -60,9 +61,6 @@ impl IntervalFile {
         now: Timestamp,
     ) -> Result<Self, Status> {
         let (options, chosen) = (options(file, zone, now)?, chosen_queues(file, queues)?);
-        if !(0..=HANDLE_MAX.0).contains(&file.handle_ms) {
-            return Err(malformed("handle_ms: expected at most 8 hours"));
-        }
         let handle = Some(Millis(file.handle_ms)).filter(|it| *it > Millis::ZERO);
         let (mut sheets, mut report) = (Vec::new(), IntervalReport::default());
         match texts(file) {
@@ -82,6 +80,9 @@ impl IntervalFile {
         }
         let mut plan = report.plan(options.kind, queues, &chosen, handle);
         plan.problems.splice(..0, report.problems.drain(..));
+        if !(0..=HANDLE_MAX.0).contains(&file.handle_ms) {
+            plan.problems.push(Problem::new(Remedy::HandleTime, "the handle time can be at most 8 hours"));
+        }
         if report.unreadable_count > 0 && !file.skipping_unreadable_rows && !report.queues.is_empty() {
             let message = format!(
                 "rows that cannot be read: {}; mend them, or leave them out",
@@ -96,6 +97,25 @@ impl IntervalFile {
             report.notices.extend(use_of_history(&plan.days, now, &options.zone));
         }
         Ok(Self { kind: options.kind, sheets, report, plan, handle })
+    }
+
+    /// Says which earlier files it would replace in part.
+    pub fn note_overlaps(&mut self, earlier: &[ImportRecord]) {
+        let mut spans = BTreeMap::<&QueueId, (&String, &String)>::new();
+        for ImportedDay { queue_id, date, .. } in &self.plan.days {
+            spans.entry(queue_id).and_modify(|(_, last)| *last = date).or_insert((date, date));
+        }
+        let overlaps = |it: &&IntervalImport| {
+            let mut spans = it.queue_ids.iter().filter_map(|it| spans.get(it));
+            it.kind == self.kind
+                && spans.any(|(first, last)| **first <= it.last_date && **last >= it.first_date)
+        };
+        for it in earlier.iter().rev().map(|it| &it.import).filter(overlaps).take(OVERLAP_COUNT_MAX) {
+            let name = if it.file_name.is_empty() { it.import_id.as_str() } else { &it.file_name };
+            self.report.notices.push(format!(
+                "`{name}` has some of the same queues and days: this file replaces them, and is not added"
+            ));
+        }
     }
 
     pub fn answer(self) -> api::PlanIntervalImportResponse {

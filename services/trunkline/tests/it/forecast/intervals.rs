@@ -88,6 +88,16 @@ fn imported_intervals_reach_the_forecast_the_staffing_and_intraday_until_they_ar
     let import_ids =
         [0, 1].map(|_| cluster.post(imports, &file("HISTORY", &history)).unwrap()["importId"].clone());
     cluster.post(imports, &file("CLIENT_FORECAST", &report("Alpha", today, -30..=10, |_| 50))).unwrap();
+    let again = cluster.post(
+        &format!("{imports}:plan"),
+        &json!({ "file": file("HISTORY", &report("Alpha", today, 1..=1, |_| 1))["file"] }),
+    );
+    assert!(
+        again.unwrap()["notices"][0]
+            .as_str()
+            .unwrap()
+            .starts_with("`old.csv` has some of the same queues and days")
+    );
     let day = |cluster: &Cluster, lead: i32| {
         let path = format!("/v1/companies/cmp_alpha/forecast?date={}&day_count=1", today + lead.days());
         let day = list(&until("the forecast", || cluster.get(&path)), "days")[0].clone();

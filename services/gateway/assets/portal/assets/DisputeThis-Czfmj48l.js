@@ -1,1 +1,0 @@
-export{t as DisputeThis}from"./DisputeThis-M3GdwMUl.js";

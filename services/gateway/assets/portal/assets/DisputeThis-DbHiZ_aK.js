@@ -1,0 +1,1 @@
+export{t as DisputeThis}from"./DisputeThis-2rpLBWwP.js";

@@ -1,0 +1,1 @@
+export{t as SecretField}from"./SecretField-B8lECa2a.js";

@@ -1,1 +1,0 @@
-export{t as CallerHistory,n as Timeline}from"./Timeline-B6qU3tP9.js";
