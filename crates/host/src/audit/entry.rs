@@ -8,7 +8,7 @@ use trunkline_model::facts::AuditEntry;
 use trunkline_model::vocabulary::{Currency, Millis, Money};
 
 /// The subject is the first of these fields that the request has.
-const SUBJECT_FIELDS: [&str; 15] = [
+const SUBJECT_FIELDS: [&str; 16] = [
     "list_id",
     "campaign_id",
     "contact_id",
@@ -24,6 +24,7 @@ const SUBJECT_FIELDS: [&str; 15] = [
     "trial_id",
     "inbox_id",
     "article_id",
+    "import_id",
 ];
 /// The most changed definitions that are listed by name; the rest are only counted.
 const CHANGES_NAMED_MAX: usize = 10;
@@ -49,6 +50,9 @@ pub fn describe_call(request: &DynamicMessage, response: Option<&DynamicMessage>
         || revision == Some(number(request, "base_revision").unwrap_or_default())
     {
         return None;
+    }
+    if let Some(import_id) = text(response, "import_id") {
+        entry.subject = import_id;
     }
     if let Some(revision) = revision {
         entry.subject = format!("revision {revision}");
