@@ -156,16 +156,14 @@ fn drop_day_sums(read: &mut RowSet) {
             .get(&(row.queue, row.minute))
             .is_some_and(|(count, sum)| *count >= 2 && (sum - row.offered).abs() < 0.5)
     };
-    let (sum_count, midnight_count) = (
-        read.rows.iter().filter(|it| is_sum(it)).count(),
-        read.rows.iter().filter(|it| it.minute % DAY == 0).count(),
-    );
     // In a small queue a midnight can equal the rest of its day by chance, but most do not.
-    if 2 * sum_count > midnight_count {
-        let row_count = read.rows.len();
-        read.rows.retain(|it| it.minute % DAY != 0);
-        read.total_count += row_count - read.rows.len();
+    let mut votes = vec![0; read.queues.len()];
+    for row in read.rows.iter().filter(|it| it.minute % DAY == 0) {
+        votes[row.queue] += if is_sum(row) { 1 } else { -1 };
     }
+    let row_count = read.rows.len();
+    read.rows.retain(|it| it.minute % DAY != 0 || votes[it.queue] <= 0);
+    read.total_count += row_count - read.rows.len();
 }
 
 /// Gives each row its length in minutes, and returns the most frequent one.

@@ -3,7 +3,7 @@
 use std::borrow::Cow;
 use std::collections::HashMap;
 
-use jiff::civil::{Date, DateTime};
+use jiff::civil::DateTime;
 use jiff::tz::TimeZone;
 use trunkline_model::facts::workforce::IntervalImportKind;
 use trunkline_tables::datetime::{Moment, moment};
@@ -91,7 +91,8 @@ pub(super) struct RowReader<'a> {
     queues: HashMap<[String; 3], usize>,
     /// Whether times are written as `830`, so that `30` is half past midnight.
     compact: bool,
-    last_day: Option<Date>,
+    /// Whether an end of `00:00` is that of its date's last interval, and not that of the day before.
+    midnight_closes: bool,
     /// The columns that are not read, and tell rows of one queue and interval apart.
     dividing: Vec<usize>,
     notices: Vec<String>,
@@ -112,12 +113,14 @@ impl<'a> RowReader<'a> {
             zones: HashMap::new(),
             queues: HashMap::new(),
             compact: false,
-            last_day: None,
+            midnight_closes: false,
             dividing: Vec::new(),
             notices: Vec::new(),
             read: RowSet::default(),
         };
         reader.survey();
+        reader.midnight_closes =
+            !reader.has(Meaning::Start) && reader.has(Meaning::End) && reader.midnight_adjoins_evening();
         reader
     }
 
@@ -155,6 +158,22 @@ impl<'a> RowReader<'a> {
         }
     }
 
+    /// Whether `00:00` mostly stands beside the evening of its date, among the rows of its queue.
+    fn midnight_adjoins_evening(&self) -> bool {
+        let (mut latest, mut votes) = (HashMap::<[String; 2], (String, i64)>::new(), 0);
+        for cells in self.table.records().take(self.row_count_max).filter_map(|(_, it)| it.ok()) {
+            let Some((minute, _)) = time_of_day(self.cell(&cells, Meaning::End)) else { continue };
+            let [queue, channel, date] =
+                [Meaning::Queue, Meaning::Channel, Meaning::Date].map(|it| self.cell(&cells, it).to_owned());
+            let before = latest.insert([queue, channel], (date.clone(), minute));
+            let same_day = before.filter(|(other, _)| *other == date || date.is_empty());
+            if let Some((_, other)) = same_day.filter(|(_, other)| (*other == 0) != (minute == 0)) {
+                votes += if other + minute > DAY / 2 { 1 } else { -1 };
+            }
+        }
+        votes > 0
+    }
+
     /// Whether the mark in a count such as `1.234` groups digits. Contacts that came are whole, unless the file is English CSV.
     fn is_grouped(&self, count: &str) -> bool {
         self.options.kind == IntervalImportKind::History
@@ -163,7 +182,7 @@ impl<'a> RowReader<'a> {
 
     pub fn read(mut self) -> Result<RowSet, Problem> {
         while !self.pass()? {
-            (self.read, self.above, self.zones, self.queues, self.last_day) = Default::default();
+            (self.read, self.above, self.zones, self.queues) = Default::default();
         }
         for place in &self.dividing {
             let name = self.table.name_of(*place);
@@ -373,9 +392,7 @@ impl<'a> RowReader<'a> {
                     Moment::Instant(at) => clock_of(at.0 / 60_000 + DAY / 2).date(),
                     Moment::Time(_) => return Err(self.unexpected(Meaning::Date, &date, "a date")),
                 };
-                // An interval that ends at `00:00` is the last of its day, in a table that has begun the day.
-                let closes = column == Meaning::End && minute == 0 && self.last_day == Some(day);
-                self.last_day = Some(day);
+                let closes = minute == 0 && self.midnight_closes;
                 (
                     Moment::Local(clock_of(minute_of(day.into()) + if closes { DAY } else { minute }), None),
                     length,

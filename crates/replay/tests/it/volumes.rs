@@ -236,6 +236,32 @@ fn every_way_to_write_a_time_gives_the_same_quarter_hours() {
 }
 
 #[test]
+fn an_end_at_midnight_is_on_the_same_day_for_every_queue_and_in_both_directions() {
+    for (other, expected) in [
+        ("00:15", &["2026-01-13 23:45=2/0", "2026-01-14 0:00=4/0"][..]),
+        ("23:45", &["2026-01-14 23:30=4/0 23:45=2/0"]),
+    ] {
+        let mut rows =
+            ["00:00,a,1".to_owned(), "00:00,b,1".to_owned(), format!("{other},a,2"), format!("{other},b,2")];
+        for _ in 0..2 {
+            let text = format!("Date,End,Queue,Calls\n2026-01-14,{}\n", rows.join("\n2026-01-14,"));
+            assert_eq!(days(&text, &history()), expected, "{text}");
+            rows.reverse();
+        }
+    }
+}
+
+#[test]
+fn the_sums_of_one_queue_do_not_cost_another_its_midnight() {
+    let sums = [14, 15]
+        .map(|day| format!("2026-01-{day},a,8\n2026-01-{day} 9:00,a,3\n2026-01-{day} 9:15,a,5\n"))
+        .concat();
+    let report =
+        read(format!("Interval,Queue,Calls\n{sums}2026-01-14 0:00,b,50\n2026-01-14 0:15,b,7\n"), &history());
+    assert_eq!(report.queues.iter().map(|it| it.total.contacts).collect::<Vec<_>>(), [16.0, 57.0]);
+}
+
+#[test]
 fn rows_of_sums_without_a_label_are_left_out() {
     for text in [
         "Interval,Calls\n2026-01-14,8\n2026-01-14 9:00,3\n2026-01-14 9:15,5\n",
