@@ -144,6 +144,8 @@ const NOT_SENSITIVE: &[(&str, &str)] = &[
     ("trunkline.directory.v1.RotateApiKeyRequest.name", "what the operator calls a key"),
     ("trunkline.directory.v1.Skill.name", "a skill, not a person"),
     ("trunkline.directory.v1.StaffGroup.name", "queues, not a person"),
+    ("trunkline.workforce.v1.SkillCover.name", "a skill, not a person"),
+    ("trunkline.workforce.v1.WhatIfQueues.name", "a skill or a queue, not a person"),
     ("trunkline.workforce.v1.StaffGroupView.name", "queues, not a person"),
     ("trunkline.directory.v1.Surcharge.name", "what a contract calls it"),
     ("trunkline.directory.v1.Term.name", "what a contract calls it"),

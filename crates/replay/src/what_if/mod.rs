@@ -10,8 +10,8 @@ mod tests;
 use trunkline_model::facts::{Agent, Company, DirectoryFact, Operator, Queue};
 use trunkline_model::kernel::Rng;
 use trunkline_model::vocabulary::{
-    AgentId, CAPACITY_MAX, Cell, Channel, ChannelRule, Clause, CompanyId, Millis, Ring, ServiceLevel,
-    SkillId, SkillLevel, Timestamp, Treatment,
+    AgentId, CAPACITY_MAX, Cell, Channel, ChannelRule, Clause, Millis, Ring, ServiceLevel, SkillId,
+    SkillLevel, Timestamp, Treatment,
 };
 
 pub use self::money::{CompanyMoney, PriceList, PricingError};
@@ -97,6 +97,30 @@ impl ServiceTally {
         let (in_time, counted) = self.service_level;
         u32::try_from((in_time * 10_000 + counted / 2).checked_div(counted)?).ok()
     }
+
+    /// The average speed of answer.
+    pub fn mean_wait(&self) -> Millis {
+        Millis(self.answered_wait.0 / self.answered.max(1).cast_signed())
+    }
+}
+
+impl std::ops::AddAssign for ServiceTally {
+    fn add_assign(&mut self, other: Self) {
+        self.offered += other.offered;
+        self.answered += other.answered;
+        self.abandoned += other.abandoned;
+        self.service_level.0 += other.service_level.0;
+        self.service_level.1 += other.service_level.1;
+        self.answered_wait = self.answered_wait + other.answered_wait;
+    }
+}
+
+impl std::iter::Sum for ServiceTally {
+    fn sum<I: Iterator<Item = Self>>(tallies: I) -> Self {
+        let mut sum = Self::default();
+        tallies.for_each(|it| sum += it);
+        sum
+    }
 }
 
 /// The skill of [`Floor::any_agent`], which stands in for every requirement.
@@ -149,18 +173,20 @@ impl Floor {
         Run { calls: day.calls, ends }
     }
 
-    /// Adds the contacts of a run that `wanted` selects to a tally, each by the definition that is agreed for its queue.
-    pub fn tally(&self, run: &Run, tally: &mut ServiceTally, wanted: impl Fn(&CompanyId, Timestamp) -> bool) {
+    /// The contacts of a run by queue and period, each by the definition that is agreed for its queue. The periods end at `ends`.
+    pub fn tallies(&self, run: &Run, ends: &[Timestamp]) -> Vec<Vec<ServiceTally>> {
         let definition = |queue: &Queue| {
             let company = self.companies.iter().find(|it| it.company_id == queue.company_id);
             company.map_or(ServiceLevel::DEFAULT, |it| it.service_goal(queue).definition)
         };
         let definitions: Vec<ServiceLevel> = self.queues.iter().map(definition).collect();
+        let mut tallies = vec![vec![ServiceTally::default(); ends.len()]; self.queues.len()];
         for (call, end) in run.calls.iter().zip(&run.ends) {
-            if wanted(&self.queues[call.queue].company_id, call.at) {
+            if let Some(tally) = tallies[call.queue].get_mut(ends.partition_point(|it| *it <= call.at)) {
                 tally.add(*end, &definitions[call.queue]);
             }
         }
+        tallies
     }
 }
 

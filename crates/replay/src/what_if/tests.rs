@@ -49,11 +49,8 @@ fn agents(skills: &[&[&str]]) -> Vec<RosteredAgent> {
 }
 
 fn tallies(floor: &Floor, run: &Run) -> [ServiceTally; 2] {
-    NAMES.map(|name| {
-        let mut tally = ServiceTally::default();
-        floor.tally(run, &mut tally, |company_id, _| company_id.as_str().ends_with(name));
-        tally
-    })
+    let tallies = floor.tallies(run, &[Timestamp(i64::MAX)]);
+    std::array::from_fn(|queue| tallies[queue][0])
 }
 
 #[test]

@@ -1,9 +1,10 @@
 //! Drafts rosters by simulated annealing (ADR 0056).
 //!
-//! A person has one shift or none each day, and a shift covers cells of demand. Hard rules concern one person each, so any legal
-//! rows make a legal roster. The search may pass through illegal rows, and returns only legal ones. The same problem, seed and
-//! number of moves give the same roster.
+//! A person has one shift or none each day, and a shift covers cells of each demand curve in the person's profile. Hard rules
+//! concern one person each, so any legal rows make a legal roster. The search may pass through illegal rows, and returns only
+//! legal ones. The same problem, seed and number of moves give the same roster.
 
+mod cover;
 mod moves;
 mod problem;
 mod row;

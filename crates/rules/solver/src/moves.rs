@@ -33,7 +33,7 @@ pub(crate) struct Change {
     pub new: Choice,
 }
 
-/// Changes to different days of one person, or an exchange of days between two, which leaves the cover as it is.
+/// Changes to different days of one person, or an exchange of days between two.
 #[derive(Debug, Default)]
 pub(crate) struct Move {
     pub people: [usize; 2],

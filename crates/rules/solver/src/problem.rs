@@ -14,7 +14,10 @@ pub const RUN_LENGTH_MAX: u32 = 14;
 #[derive(Debug, Clone)]
 pub struct Problem {
     pub day_count: usize,
-    pub demand: Vec<Demand>,
+    /// By curve and cell. All curves have the same cells.
+    pub demand: Vec<Vec<Demand>>,
+    /// The curves in which a person with each profile counts.
+    pub profiles: Vec<Vec<usize>>,
     /// The choices of a day. The first is [`ShiftType::off`].
     pub shifts: Vec<ShiftType>,
     /// Tables that say which successions are forbidden, by day, that day's choice and the next day's choice.
@@ -33,7 +36,7 @@ pub struct Problem {
 #[derive(Debug, Clone)]
 pub struct ShiftType {
     pub minutes: i32,
-    /// The cells that it covers, by day.
+    /// The cells that it covers, by day, in order.
     pub cells: Vec<Vec<Range<usize>>>,
 }
 
@@ -52,6 +55,8 @@ pub struct Demand {
     pub under: i32,
     /// How much more each further one costs, which spreads a shortage evenly.
     pub under_slope: i32,
+    /// What it costs in addition when all of them are missing.
+    pub empty: i32,
     /// The cost of the first person in excess.
     pub over: i32,
     /// How much more each further one costs.
@@ -61,12 +66,12 @@ pub struct Demand {
 impl Demand {
     /// The change in cost when one person joins `present` others.
     #[inline]
-    pub fn marginal(&self, present: i32) -> i64 {
-        let excess = i64::from(present - self.count);
+    pub fn marginal(&self, present: i32) -> i32 {
+        let excess = present - self.count;
         if excess < 0 {
-            i64::from(self.under_slope) * (excess + 1) - i64::from(self.under)
+            self.under_slope * (excess + 1) - self.under - if present == 0 { self.empty } else { 0 }
         } else {
-            i64::from(self.over_slope) * excess + i64::from(self.over)
+            self.over_slope * excess + self.over
         }
     }
 }
@@ -76,6 +81,8 @@ impl Demand {
 pub struct Person {
     /// The cost of each choice, by day and choice; `None` forbids it.
     pub costs: Vec<Option<i32>>,
+    /// An index into [`Problem::profiles`], by day.
+    pub profiles: Vec<usize>,
     /// An index into [`Problem::rest_tables`].
     pub rest_table: usize,
     /// The most days with each choice.

@@ -1,5 +1,6 @@
 //! The annealing. A broken rule costs a weight that rises for a person while the row is illegal, and falls while it is legal.
 
+use crate::cover::{Cover, CoverChange};
 use crate::moves::{Change, Move, Random};
 use crate::problem::{Choice, OFF, Problem};
 use crate::row::{BROKEN, Row, Tally};
@@ -35,8 +36,7 @@ pub struct Search<'a> {
     problem: &'a Problem,
     random: Random,
     rows: Vec<Row<'a>>,
-    /// The people present in each cell.
-    present: Vec<i32>,
+    cover: Cover<'a>,
     cost: i64,
     illegal_count: usize,
     /// The cost of a unit of violation, by person.
@@ -51,6 +51,8 @@ pub struct Search<'a> {
     /// Quantiles of the exponential distribution.
     thresholds: Vec<f32>,
     step: Move,
+    /// The changes of `step` that change the cover.
+    cover_changes: Vec<CoverChange>,
 }
 
 impl<'a> Search<'a> {
@@ -68,31 +70,30 @@ impl<'a> Search<'a> {
             .enumerate()
             .map(|(person, it)| Row::new(problem, it).ok_or(Unsolvable { person }));
         let rows = rows.collect::<Result<Vec<_>, _>>()?;
-        let gain = |cells: &Vec<std::ops::Range<usize>>| -> i64 {
-            let demand = cells.iter().flat_map(|it| &problem.demand[it.clone()]);
-            demand.map(|it| it.marginal(0).abs() + it.marginal(rows.len() as i32).abs()).sum()
-        };
-        let empty = problem.demand.iter().flat_map(|it| (0..it.count).map(|present| -it.marginal(present)));
+        let (cover, empty_cost) = Cover::new(problem);
         let mut search = Self {
             problem,
             random: Random(seed),
-            present: vec![0; problem.demand.len()],
-            cost: empty.sum::<i64>() + rows.iter().map(|it| it.tally.cost).sum::<i64>(),
+            cost: empty_cost + rows.iter().map(|it| it.tally.cost).sum::<i64>(),
             illegal_count: rows.iter().filter(|it| it.tally.violation > 0).count(),
             weights: vec![problem.broken_rule_cost as f32 / BROKEN as f32; rows.len()],
             illegal_reviews: vec![0; rows.len()],
             legal_rows: Vec::new(),
             best: Solution { rows: Vec::new(), cost: i64::MAX, move_count: 0 },
-            gain_max: problem.shifts.iter().flat_map(|it| &it.cells).map(gain).max().unwrap_or(0) as f32,
+            gain_max: cover.gain_max() as f32,
+            cover,
             thresholds: (0..THRESHOLD_COUNT)
                 .map(|nth| -((nth as f32 + 0.5) / THRESHOLD_COUNT as f32).ln())
                 .collect(),
             step: Move::default(),
+            cover_changes: Vec::new(),
             rows,
         };
         for person in 0..search.rows.len() {
             for day in 0..problem.day_count {
-                search.cost += search.cover(day, OFF, search.rows[person].days[day]);
+                let (new, profile) = (search.rows[person].days[day], problem.people[person].profiles[day]);
+                search.cost +=
+                    search.cover.apply(CoverChange { day, old: OFF, new, profile, opposite: None });
             }
             search.repair(person)?;
         }
@@ -222,8 +223,9 @@ impl<'a> Search<'a> {
             penalty += self.weights[person] * (tally.violation - row.tally.violation) as f32;
         }
         // Most moves fail here, before anything has changed.
-        let covering_count = if person_count == 1 { self.step.changes.len() } else { 0 };
-        if penalty + cost_share * (cost as f32 - self.gain_max * covering_count as f32) > threshold {
+        self.find_cover_changes();
+        if penalty + cost_share * (cost as f32 - self.gain_max * self.cover_changes.len() as f32) > threshold
+        {
             return false;
         }
         for it in &self.step.changes {
@@ -233,21 +235,14 @@ impl<'a> Search<'a> {
             tally.violation += BROKEN * tally.broken_count;
             penalty += self.weights[person] * (BROKEN * tally.broken_count) as f32;
         }
-        for nth in 0..covering_count {
-            let it = self.step.changes[nth];
-            cost += self.cover(it.day, it.old, it.new);
-        }
-        if penalty + cost_share * cost as f32 > threshold {
-            for nth in 0..self.step.changes.len() {
-                let it = self.step.changes[nth];
+        let Some(cover_cost) = self.try_cover(|it| penalty + cost_share * (cost + it) as f32 <= threshold)
+        else {
+            for it in &self.step.changes {
                 self.rows[people[it.side]].set(it.day, it.old);
-                if covering_count > 0 {
-                    self.cover(it.day, it.new, it.old);
-                }
             }
             return false;
-        }
-        self.cost += cost;
+        };
+        self.cost += cost + cover_cost;
         for (tally, person) in tallies.into_iter().zip(people).take(person_count) {
             self.illegal_count += usize::from(tally.violation > 0);
             self.illegal_count -= usize::from(self.rows[person].tally.violation > 0);
@@ -256,23 +251,34 @@ impl<'a> Search<'a> {
         true
     }
 
-    /// Moves one person from the cells of one shift to those of another, and returns the change in cost.
     #[inline]
-    fn cover(&mut self, day: usize, old: Choice, new: Choice) -> i64 {
-        let Problem { demand, shifts, .. } = self.problem;
-        let mut change = 0;
-        for cells in &shifts[usize::from(old)].cells[day] {
-            for (present, demand) in self.present[cells.clone()].iter_mut().zip(&demand[cells.clone()]) {
-                *present -= 1;
-                change -= demand.marginal(*present);
-            }
+    fn find_cover_changes(&mut self) {
+        let people = self.step.people.map(|it| &self.problem.people[it]);
+        let exchanged = self.step.person_count() == 2;
+        let changes = self.step.changes.iter().map(|&Change { side, day, old, new }| {
+            let opposite = exchanged.then(|| people[1 - side].profiles[day]);
+            CoverChange { day, old, new, profile: people[side].profiles[day], opposite }
+        });
+        self.cover_changes.clear();
+        self.cover_changes.extend(changes.filter(|it| it.opposite != Some(it.profile)));
+    }
+
+    /// Changes the cover, and returns the change in cost, if that is `acceptable`.
+    #[inline]
+    fn try_cover(&mut self, acceptable: impl Fn(i64) -> bool) -> Option<i64> {
+        let (changes, cover) = (self.cover_changes.iter().copied(), &mut self.cover);
+        if !acceptable(-self.gain_max as i64 * changes.len() as i64)
+            || !acceptable(changes.clone().map(|it| cover.estimate(it)).sum())
+        {
+            return None;
         }
-        for cells in &shifts[usize::from(new)].cells[day] {
-            for (present, demand) in self.present[cells.clone()].iter_mut().zip(&demand[cells.clone()]) {
-                change += demand.marginal(*present);
-                *present += 1;
+        let cost = changes.clone().map(|it| cover.apply(it)).sum();
+        if !acceptable(cost) {
+            for change in changes {
+                cover.apply(change.reversed());
             }
+            return None;
         }
-        change
+        Some(cost)
     }
 }

@@ -3,6 +3,7 @@ use super::*;
 fn person(day_count: usize, choice_count: usize) -> Person {
     Person {
         costs: vec![Some(0); day_count * choice_count],
+        profiles: vec![0; day_count],
         rest_table: 0,
         choice_count_max: vec![i32::MAX; choice_count],
         minutes: 0..=100_000,
@@ -22,10 +23,11 @@ fn daily(day_count: usize, people: Vec<Person>) -> Problem {
     let cells = (0..day_count).map(|day| std::iter::once(day..day + 1).collect()).collect();
     Problem {
         day_count,
-        demand: vec![
+        demand: vec![vec![
             Demand { count: people.len() as i32, under: 100, over: 1, ..Demand::default() };
             day_count
-        ],
+        ]],
+        profiles: vec![vec![0]],
         shifts: vec![ShiftType::off(day_count), ShiftType { minutes: 480, cells }],
         rest_tables: vec![vec![false; day_count * 4]],
         people,
@@ -39,12 +41,15 @@ fn daily(day_count: usize, people: Vec<Person>) -> Problem {
 fn six_periods_round_the_clock_need_25_shifts_of_eight_hours() {
     let shift = |start: usize| ShiftType {
         minutes: 480,
-        cells: vec![[start, (start + 1) % 6].map(|it| it..it + 1).to_vec()],
+        cells: vec![(0..6).filter(|it| (it + 6 - start) % 6 < 2).map(|it| it..it + 1).collect()],
     };
     let paid = Person { costs: (0..7).map(|choice| Some(i32::from(choice > 0))).collect(), ..person(1, 7) };
     let problem = Problem {
         day_count: 1,
-        demand: [3, 7, 12, 9, 10, 5].map(|count| Demand { count, under: 10, ..Demand::default() }).to_vec(),
+        demand: vec![
+            [3, 7, 12, 9, 10, 5].map(|count| Demand { count, under: 10, ..Demand::default() }).to_vec(),
+        ],
+        profiles: vec![vec![0]],
         shifts: std::iter::once(ShiftType::off(1)).chain((0..6).map(shift)).collect(),
         rest_tables: vec![vec![false; 49]],
         people: vec![paid; 40],
@@ -100,4 +105,47 @@ fn rules_that_contradict_each_other_name_their_person() {
         solve(&daily(7, vec![person(7, 2), stuck]), 1, 1_000, |_| true),
         Err(Unsolvable { person: 1 })
     );
+}
+
+#[test]
+fn the_cost_of_a_search_over_curves_is_that_of_a_recount() {
+    for seed in 0..50 {
+        let mut random = moves::Random(seed);
+        // Six cells a day. A shift has a break, and may run into the next day's shifts.
+        let shift = |start: usize| ShiftType {
+            minutes: 480,
+            cells: (0..4).map(|day| 6 * day + start).map(|at| vec![at..at + 2, at + 3..at + 4]).collect(),
+        };
+        let mut cell = |_| {
+            let [count, under_slope, empty, over, over_slope] = [(); 5].map(|()| random.below(4) as i32);
+            Demand { count, under: 20, under_slope, empty, over, over_slope }
+        };
+        let demand = (0..3).map(|_| (0..28).map(&mut cell).collect()).collect();
+        let person = |_| Person { profiles: (0..4).map(|_| random.below(4)).collect(), ..person(4, 7) };
+        let problem = Problem {
+            demand,
+            profiles: vec![vec![0, 2], vec![1, 2], vec![0, 1, 2], vec![]],
+            shifts: std::iter::once(ShiftType::off(4)).chain((0..6).map(shift)).collect(),
+            rest_tables: vec![vec![false; 4 * 49]],
+            ..daily(4, (0..5).map(person).collect())
+        };
+        let solution = solve(&problem, seed, 5_000, |_| true).unwrap();
+        let mut present = [[0; 28]; 3];
+        for (row, person) in solution.rows.iter().zip(&problem.people) {
+            for (day, choice) in row.iter().enumerate() {
+                for cell in problem.shifts[usize::from(*choice)].cells[day].iter().cloned().flatten() {
+                    problem.profiles[person.profiles[day]]
+                        .iter()
+                        .for_each(|curve| present[*curve][cell] += 1);
+                }
+            }
+        }
+        let cost = |(it, present): (&Demand, &i32)| -> i32 {
+            let short = (0..it.count - present).map(|nth| it.under + nth * it.under_slope);
+            let empty = (*present == 0 && it.count > 0).then_some(it.empty);
+            short.chain(empty).chain((0..present - it.count).map(|nth| it.over + nth * it.over_slope)).sum()
+        };
+        let recount: i32 = problem.demand.iter().flatten().zip(present.iter().flatten()).map(cost).sum();
+        assert_eq!(solution.cost, i64::from(recount), "seed {seed}");
+    }
 }

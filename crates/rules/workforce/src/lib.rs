@@ -1,7 +1,9 @@
 //! Forecasts, staffing, rosters and work rules.
 
+mod deadline;
 pub mod forecast;
 pub mod roster;
+pub mod skills;
 
 use trunkline_model::facts::Recorded;
 use trunkline_model::facts::workforce::WorkforceFact;

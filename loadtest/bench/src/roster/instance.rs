@@ -144,6 +144,7 @@ impl Instance {
             };
             Person {
                 costs: (0..day_count * size).map(|cell| cost(cell / size, cell % size)).collect(),
+                profiles: vec![0; day_count],
                 rest_table: 0,
                 choice_count_max: it.shift_count_max.clone(),
                 minutes: it.minutes_min..=it.minutes_max,
@@ -159,7 +160,8 @@ impl Instance {
         };
         Problem {
             day_count,
-            demand,
+            demand: vec![demand],
+            profiles: vec![vec![0]],
             shifts: std::iter::once(ShiftType::off(day_count)).chain((1..size).map(shift)).collect(),
             rest_tables: vec![successions.repeat(day_count)],
             people: self.staff.iter().enumerate().map(person).collect(),

@@ -100,6 +100,89 @@ fn a_roster_is_drafted_published_swapped_and_kept_over_a_restart() {
     verify(&dir.path().join("data"));
 }
 
+#[test]
+fn a_skill_without_an_agent_is_named_by_the_week_the_swaps_and_the_what_if() {
+    let dir = TempDir::new().unwrap();
+    let today = crate::support::today("UTC");
+    let (cluster, file) = (with_history(&dir, today), dir.path().join("rosters.yaml"));
+    let mut text = DOCUMENT.replace("staff_groups:", RULES)
+        + "skills: [{ id: skl_de, name: German }, { id: skl_en, name: English }]\nagents:\n";
+    for (name, skills) in [("anna", "skl_de"), ("ben", "skl_en"), ("cleo", "skl_de, skl_en")] {
+        text += &format!(
+            "  - {{ id: agt_{name}, name: {name}, sip_user: {name}, sip_password: {name}-test, skills: [{skills}] }}\n"
+        );
+    }
+    for (queue, skill) in [("que_alpha", "skl_de"), ("que_beta", "skl_en")] {
+        text = text.replace(&format!("id: {queue},"), &format!("id: {queue}, required_skills: [{skill}],"));
+    }
+    std::fs::write(&file, text).unwrap();
+    cluster.apply(&file);
+    let day = today + 14.days();
+    let week = format!("/v1/staff-groups/stg_all/rosters/{day}");
+    let publish = |row: &str| {
+        let content = STANDARD.encode(format!("agent,date,start,end\n{row},{day},08:00,12:00\n"));
+        cluster.post(&format!("{week}/import"), &json!({"content": content})).unwrap();
+        cluster.post(&format!("{week}/publication"), &json!({})).unwrap();
+    };
+    until("skills and need", || {
+        let it = cluster.get(&week)?;
+        hold(list(&it, "skills").len() == 2 && list(&it, "neededCount").len() == 672, &it)
+    });
+
+    publish("anna");
+    let ten = day.weekday().to_monday_zero_offset() as usize * 96 + 40;
+    let roster = cluster.get(&format!("{week}?queueId=que_beta")).unwrap();
+    let at_ten =
+        |it: &Value| (it["name"].clone(), it["neededCount"][ten].clone(), it["scheduledCount"][ten].clone());
+    assert_eq!(
+        json!(list(&roster, "skills").iter().map(at_ten).collect::<Vec<_>>()),
+        json!([["German", 4, 1], ["English", 4, 0]])
+    );
+    assert_eq!((&roster["neededCount"][ten], &roster["missingCount"][ten]), (&json!(7), &json!(6)));
+    let worst = &list(&roster, "shortfalls")[0];
+    assert_eq!(
+        (&worst["skillNames"], int(worst, "unstaffedMs")),
+        (&json!(["English"]), 1_800_000),
+        "{roster}"
+    );
+    assert!(cluster.get(&format!("{week}?queueId=que_none")).unwrap_err().contains("has no queue que_none"));
+
+    let shift = &list(&roster, "shifts")[0];
+    let [from, to] = ["fromMs", "toMs"].map(|it| int(shift, it));
+    let ids = |path: &str, field: &str| {
+        json!(list(&cluster.get(path).unwrap(), field).iter().map(|it| &it["agentId"]).collect::<Vec<_>>())
+    };
+    let cover = format!("/v1/staff-groups/stg_all/cover?fromMs={from}&toMs={to}&queueIds=que_alpha");
+    assert_eq!(ids(&cover, "agents"), json!(["agt_cleo"]));
+    assert_eq!(
+        ids(&format!("/v1/agents/agt_anna/swap-options?fromMs={from}"), "options"),
+        json!(["agt_cleo"])
+    );
+    let swap = |agent: &str, other: &str| {
+        cluster.post(
+            &format!("/v1/agents/{agent}/swaps"),
+            &json!({"fromMs": from.to_string(), "otherAgentId": other}),
+        )
+    };
+    assert!(swap("agt_anna", "agt_ben").unwrap_err().contains("serve no queue in common"));
+
+    let scenario =
+        json!({"scenario": {"date": day.to_string(), "skillChanges": [{"skillId": "skl_en", "level": 10}]}});
+    let played = &cluster.post("/v1/staff-groups/stg_all:runWhatIf", &scenario).unwrap()["comparison"];
+    let answered = |it: &Value| (it["name"].clone(), int(it, "abandonedCount") < int(it, "offeredCount"));
+    let answered = |result: &str, field: &str| {
+        json!(list(&played[result], field).iter().map(answered).collect::<Vec<_>>())
+    };
+    assert_eq!(answered("baseline", "skills"), json!([["German", true], ["English", false]]), "{played}");
+    assert_eq!(answered("scenario", "queues"), json!([["Alpha", true], ["Beta", true]]), "{played}");
+
+    publish("cleo");
+    swap("agt_cleo", "agt_anna").unwrap();
+    let requests = cluster.get("/v1/staff-groups/stg_all/shift-requests").unwrap();
+    assert_eq!(requests["requests"][0]["shortfall"]["skillNames"], json!(["English"]), "{requests}");
+    cluster.stop();
+}
+
 /// Ben has a shift now, and signs in without becoming ready. Returns an instant at which he is not ready.
 fn adherence_follows_the_timesheet(cluster: &Cluster, today: jiff::civil::Date) -> i64 {
     let from = today.to_zoned_datetime(jiff::tz::TimeZone::UTC).unwrap().timestamp().as_millisecond();

@@ -4,8 +4,9 @@ use tonic::Status;
 use trunkline_model::vocabulary::{QueueId, Timestamp};
 use trunkline_workforce_api::v1 as api;
 use trunkline_workforce_rules::forecast::{
-    Accuracy, CompanyForecaster, ForecastDay, HISTORY_DAY_COUNT_MIN, QUARTER_HOUR, local_slot,
+    Accuracy, CompanyForecaster, ForecastDay, HISTORY_DAY_COUNT_MIN, QUARTER_HOUR, QuarterNeed, local_slot,
 };
+use trunkline_workforce_rules::skills::SkillMap;
 
 use super::history::DaySpan;
 use super::workload::Workload;
@@ -133,19 +134,25 @@ pub(super) fn accuracy(it: &Accuracy) -> api::ForecastAccuracy {
     }
 }
 
-pub(super) fn staffing(workload: &Workload) -> Result<api::GetStaffingNeedResponse, Status> {
+pub(super) fn staffing(
+    workload: &Workload,
+    skills: &SkillMap,
+) -> Result<api::GetStaffingNeedResponse, Status> {
     let forecast = workload.forecast()?;
-    let mut needs = workload.need(&forecast, |_| true)?.into_iter();
+    let needs = workload.need_by_skill(&forecast, skills)?;
+    let total =
+        |nth: usize, count: fn(&QuarterNeed) -> u32| skills.pools().map(|it| count(&needs[it][nth].1)).sum();
+    let mut starts = needs.first().into_iter().flatten().map(|(at, _)| *at).enumerate();
     let mut answer = api::GetStaffingNeedResponse::default();
     for (nth, date) in workload.span.dates().enumerate() {
         let days: Vec<_> =
             forecast.iter().map(|(company_id, days)| (company_id, &workload.within(days)[nth])).collect();
         let count = days.first().map_or(0, |(_, day)| day.quarters.len());
         let intervals =
-            needs.by_ref().take(count).enumerate().map(|(nth, (at, need))| api::StaffingInterval {
+            starts.by_ref().take(count).enumerate().map(|(nth, (quarter, at))| api::StaffingInterval {
                 from_ms: at.0,
-                agent_count: need.agent_count,
-                backlog_agent_count: need.backlog_count,
+                agent_count: total(quarter, |it| it.agent_count),
+                backlog_agent_count: total(quarter, |it| it.backlog_count),
                 forecast_hundredths: hundredths(days.iter().map(|(_, day)| day.quarter(nth).mean).sum()),
             });
         let intervals: Vec<_> = intervals.collect();

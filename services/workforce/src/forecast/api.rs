@@ -174,7 +174,10 @@ impl ForecastService for ForecastApi {
         let staff_group_id: StaffGroupId = id(&request.staff_group_id)?;
         let span = DaySpan::requested(&self.0, &request.date, request.day_count, DAY_COUNTS)?;
         let workload = Workload::of_group(&self.0, &staff_group_id, span).await?;
-        let answer = blocking(move || answers::staffing(&workload)).await?;
+        let context = self.0.clone();
+        let answer =
+            blocking(move || answers::staffing(&workload, &workload.skills(&context, &staff_group_id)))
+                .await?;
         Ok(Response::new(api::GetStaffingNeedResponse {
             time_zone: self.0.with_directory(zone_name),
             ..answer

@@ -6,7 +6,7 @@
 //! | the work of some queues on some days, and the agents for it | `workload.rs` |
 //! | `ForecastService` | `api.rs`, `answers.rs` |
 //! | `IntervalImportService` | `imports.rs`, `interval_file.rs` |
-//! | `WhatIfService` | `what_if.rs`, `scenario.rs` |
+//! | `WhatIfService` | `what_if.rs`, `scenario.rs`, `totals.rs` |
 
 mod answers;
 mod api;
@@ -14,12 +14,15 @@ mod history;
 mod imports;
 mod interval_file;
 mod scenario;
+mod totals;
 mod what_if;
 mod workload;
 
 use tonic::Status;
 use trunkline_model::vocabulary::{Millis, StaffGroupId, Timestamp};
-use trunkline_workforce_rules::forecast::{days_between, local_slot};
+use trunkline_workforce_rules::forecast::{QuarterNeed, days_between, local_slot};
+use trunkline_workforce_rules::roster::Need;
+use trunkline_workforce_rules::skills::SkillMap;
 
 pub(crate) use self::api::ForecastApi;
 use self::history::{DaySpan, zone_of};
@@ -29,20 +32,28 @@ use self::workload::Workload;
 use crate::api::blocking;
 use crate::service::Context;
 
-/// The agents that a staff group needs on queue in each quarter-hour of `from..to`.
+/// The agents that each set of a staff group's skills needs on queue in each quarter-hour of `from..to`.
 pub(crate) async fn agents_needed(
     context: &Context,
     staff_group_id: &StaffGroupId,
+    skills: SkillMap,
     from: Timestamp,
     to: Timestamp,
-) -> Result<Vec<u32>, Status> {
+) -> Result<Need, Status> {
     let zone = context.with_directory(zone_of)?;
     let (first, last) = (local_slot(from, &zone).0, local_slot(to - Millis(1), &zone).0);
     let span = DaySpan { first, count: days_between(first, last) + 1 };
     let workload = Workload::of_group(context, staff_group_id, span).await?;
     blocking(move || {
-        let needs = workload.need(&workload.forecast()?, |_| true)?.into_iter();
-        Ok(needs.filter(|(at, _)| (from..to).contains(at)).map(|(_, need)| need.agent_count).collect())
+        let counts = |needs: Vec<(Timestamp, QuarterNeed)>| {
+            needs
+                .into_iter()
+                .filter(|(at, _)| (from..to).contains(at))
+                .map(|(_, need)| need.agent_count)
+                .collect()
+        };
+        let needs = workload.need_by_skill(&workload.forecast()?, &skills)?;
+        Ok(Need { skills, counts: needs.into_iter().map(counts).collect() })
     })
     .await
 }

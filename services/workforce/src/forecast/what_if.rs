@@ -9,15 +9,17 @@ use tonic::{Request, Response, Status};
 use trunkline_model::facts::workforce::Shift;
 use trunkline_model::facts::{Operator, Queue};
 use trunkline_model::vocabulary::{CompanyId, StaffGroupId};
-use trunkline_replay::what_if::{CompanyMoney, Floor, PriceList, QueueLoad, RosteredAgent, ServiceTally};
+use trunkline_replay::what_if::{Floor, PriceList, QueueLoad};
 use trunkline_runtime::grpc::{RejectionKind, status_of};
 use trunkline_workforce_api::v1 as api;
 use trunkline_workforce_api::v1::what_if_service_server::WhatIfService;
-use trunkline_workforce_rules::forecast::{DayDemand, StaffingRules, add_days, midnight};
+use trunkline_workforce_rules::forecast::{DayDemand, StaffingRules};
 use trunkline_workforce_rules::roster::Rosters;
+use trunkline_workforce_rules::skills::SkillMap;
 
 use super::history::{DaySpan, unknown_company};
 use super::scenario::{Changes, bounds, needed, unrostered};
+use super::totals::Totals;
 use super::workload::{CompanyDays, Workload, is_backlog};
 use crate::api::{blocking, id, invalid};
 use crate::service::Context;
@@ -145,9 +147,11 @@ impl WhatIfApi {
                 priced.then_some(prices),
             ))
         })?;
+        let context = context.clone();
         blocking(move || {
             let _running = permit;
-            comparison(&Simulation::new(workload, operator)?, &scenario, &changes, &rosters, prices)
+            let skills = workload.skills(&context, &staff_group_id);
+            comparison(&Simulation::new(workload, operator)?, &skills, &scenario, &changes, &rosters, prices)
         })
         .await
     }
@@ -155,6 +159,7 @@ impl WhatIfApi {
 
 fn comparison(
     simulation: &Simulation,
+    skills: &SkillMap,
     scenario: &api::Scenario,
     changes: &Changes,
     [published, proposed]: &[Vec<Shift>; 2],
@@ -185,8 +190,8 @@ fn comparison(
     });
     let unplayed = workload.queues.iter().filter(|it| !floor.queues.contains(it));
     Ok(api::WhatIfComparison {
-        baseline: Some(baseline.answer()),
-        scenario: Some(scenario.answer()),
+        baseline: Some(baseline.answer_by_skill(&floor, skills)),
+        scenario: Some(scenario.answer_by_skill(&floor, skills)),
         unrostered_dates: unrostered(workload, published).iter().map(ToString::to_string).collect(),
         unplayed_queue_ids: unplayed.map(|it| it.queue_id.to_string()).collect(),
         currency: baseline.currency,
@@ -225,8 +230,8 @@ fn sharing_saving(simulation: &Simulation) -> Result<api::GetSharingSavingRespon
 }
 
 /// The contacts of the played days: past ones as they were, and the others as forecast.
-struct Simulation {
-    workload: Workload,
+pub(super) struct Simulation {
+    pub workload: Workload,
     operator: Operator,
     days: CompanyDays,
 }
@@ -282,7 +287,7 @@ impl Simulation {
     }
 
     /// A forecast day varies as the `run`th latest real day of its kind did.
-    fn loads(&self, floor: &Floor, run: u32, volume: f64) -> Vec<QueueLoad> {
+    pub fn loads(&self, floor: &Floor, run: u32, volume: f64) -> Vec<QueueLoad> {
         let (workload, today) = (&self.workload, self.workload.today());
         let runs: BTreeMap<_, _> =
             workload.companies.iter().map(|(it, (_, company))| (it, company.run_now(workload.now))).collect();
@@ -306,107 +311,4 @@ impl Simulation {
         };
         floor.queues.iter().map(load).collect()
     }
-}
-
-/// The sums of all runs of one alternative.
-#[derive(Default)]
-struct Totals {
-    run_count: u32,
-    companies: BTreeMap<CompanyId, CompanyTotals>,
-    days: BTreeMap<Date, ServiceTally>,
-    on_queue_ms: i64,
-    currency: String,
-    money_problem: String,
-}
-
-#[derive(Default)]
-struct CompanyTotals {
-    tally: ServiceTally,
-    /// The service level of each run.
-    levels: Vec<u32>,
-    target_basis_points: u32,
-    money: Vec<CompanyMoney>,
-}
-
-impl Totals {
-    fn new(run_count: u32) -> Self {
-        Self { run_count, ..Self::default() }
-    }
-
-    fn play(
-        &mut self,
-        simulation: &Simulation,
-        floor: &Floor,
-        agents: &[RosteredAgent],
-        volume: f64,
-        prices: Option<&PriceList>,
-    ) {
-        let Workload { span, zone, .. } = &simulation.workload;
-        self.on_queue_ms +=
-            agents.iter().flat_map(|it| &it.on_queue).map(|it| it.until.since(it.from).0).sum::<i64>();
-        for nth in 0..self.run_count {
-            let run = floor.play(&simulation.loads(floor, nth, volume), agents, nth.into());
-            for date in span.dates() {
-                let day = midnight(date, zone)..midnight(add_days(date, 1), zone);
-                floor.tally(&run, self.days.entry(date).or_default(), |_, at| day.contains(&at));
-            }
-            let mut money = Vec::new();
-            match prices.map(|it| it.price(floor, agents, &run)) {
-                Some(Ok((currency, amounts))) => (self.currency, money) = (currency.to_string(), amounts),
-                Some(Err(why)) => self.money_problem = why.to_string(),
-                None => {}
-            }
-            for (index, company) in floor.companies.iter().enumerate() {
-                let (totals, mut own) =
-                    (self.companies.entry(company.company_id.clone()).or_default(), ServiceTally::default());
-                for tally in [&mut totals.tally, &mut own] {
-                    floor.tally(&run, tally, |company_id, _| *company_id == company.company_id);
-                }
-                let queues = floor.queues.iter().filter(|it| it.company_id == company.company_id);
-                totals.target_basis_points =
-                    queues.map(|it| company.service_goal(it).basis_points).max().unwrap_or_default();
-                totals.levels.extend(own.basis_points());
-                totals.money.extend(money.get(index).copied());
-            }
-        }
-    }
-
-    fn answer(&self) -> api::WhatIfResult {
-        let runs = u64::from(self.run_count.max(1));
-        let mean = |sum: u64| (sum + runs / 2) / runs;
-        let company = |(company_id, it): (&CompanyId, &CompanyTotals)| api::WhatIfCompany {
-            company_id: company_id.to_string(),
-            offered_count: mean(it.tally.offered),
-            abandoned_count: mean(it.tally.abandoned),
-            service_level_basis_points: it.tally.basis_points(),
-            low_basis_points: it.levels.iter().copied().min().unwrap_or_default(),
-            high_basis_points: it.levels.iter().copied().max().unwrap_or_default(),
-            target_basis_points: it.target_basis_points,
-            answer_wait_ms: it.tally.answered_wait.0 / it.tally.answered.max(1).cast_signed(),
-            money: mean_money(&it.money),
-        };
-        let day = |(date, it): (&Date, &ServiceTally)| api::WhatIfDay {
-            date: date.to_string(),
-            offered_count: mean(it.offered),
-            service_level_basis_points: it.basis_points(),
-        };
-        api::WhatIfResult {
-            companies: self.companies.iter().map(company).collect(),
-            days: self.days.iter().map(day).collect(),
-            on_queue_ms: self.on_queue_ms,
-        }
-    }
-}
-
-fn mean_money(runs: &[CompanyMoney]) -> Option<api::WhatIfMoney> {
-    let mean =
-        |part: fn(&CompanyMoney) -> i64| runs.iter().map(part).sum::<i64>().checked_div(runs.len() as i64);
-    let (revenue_micros, credit_micros, cost_micros) =
-        (mean(|it| it.revenue_micros)?, mean(|it| it.credit_micros)?, mean(|it| it.cost_micros)?);
-    Some(api::WhatIfMoney {
-        revenue_micros,
-        credit_micros,
-        cost_micros,
-        margin_micros: revenue_micros - credit_micros - cost_micros,
-    })
 }

@@ -10,8 +10,9 @@ use trunkline_model::vocabulary::{Channel, CompanyId, QueueId, StaffGroupId, Tim
 use trunkline_runtime::grpc::{RejectionKind, status_of};
 use trunkline_workforce_rules::forecast::{
     BACKLOG_DAY_COUNT, CompanyForecaster, ForecastDay, HISTORY_DAY_COUNT_MIN, QuarterNeed, StaffedQueue,
-    StaffingRules, local_slot, quarter_hours,
+    StaffingRules, add_days, local_slot, midnight, quarter_hours,
 };
+use trunkline_workforce_rules::skills::SkillMap;
 
 use super::history::{DaySpan, forecaster, unknown_company, zone_of};
 use crate::service::Context;
@@ -30,6 +31,9 @@ pub(super) struct Workload {
 }
 
 pub(super) type CompanyDays = BTreeMap<CompanyId, Vec<ForecastDay>>;
+
+/// The start of each quarter-hour, and its agents.
+pub(super) type Needs = Vec<(Timestamp, QuarterNeed)>;
 
 pub(super) fn is_backlog(queue: &Queue) -> bool {
     matches!(queue.plan.channel, Channel::Email | Channel::Task)
@@ -123,29 +127,55 @@ impl Workload {
         &days[margin..days.len() - margin]
     }
 
-    /// The start of each quarter-hour of the span, with the agents for the queues that `wanted` selects.
-    pub fn need(
-        &self,
-        days: &CompanyDays,
-        wanted: impl Fn(&Queue) -> bool,
-    ) -> Result<Vec<(Timestamp, QuarterNeed)>, Status> {
+    /// The skills of a staff group on the days of the span. Blocks for a large group.
+    pub fn skills(&self, context: &Context, staff_group_id: &StaffGroupId) -> SkillMap {
+        let dates = self.span.dates().chain([add_days(self.span.last(), 1)]);
+        let midnights = dates.map(|it| midnight(it, &self.zone)).collect();
+        context
+            .with_directory(|directory, now| SkillMap::of_members(directory, now, staff_group_id, midnights))
+    }
+
+    /// The start of each quarter-hour of the span, with the agents who each serve all queues that `wanted` selects.
+    pub fn need(&self, days: &CompanyDays, wanted: impl Fn(&Queue) -> bool) -> Result<Needs, Status> {
+        let starts = self.quarter_starts();
+        let needs = self.rules.need(&self.staffed(days, wanted), starts.len()).map_err(too_large)?;
+        Ok(asked(&starts, needs))
+    }
+
+    /// As [`Workload::need`], for each set of skills.
+    pub fn need_by_skill(&self, days: &CompanyDays, skills: &SkillMap) -> Result<Vec<Needs>, Status> {
+        let starts = self.quarter_starts();
+        let needs = self
+            .rules
+            .need_by_skill(&self.staffed(days, |_| true), skills, starts.len())
+            .map_err(too_large)?;
+        Ok(needs.into_iter().map(|it| asked(&starts, it)).collect())
+    }
+
+    fn staffed(&self, days: &CompanyDays, wanted: impl Fn(&Queue) -> bool) -> Vec<StaffedQueue> {
         let agents: Vec<&Agent> = self.agents.iter().collect();
         let staffed = |queue: &Queue| {
             let (company, forecaster) = self.companies.get(&queue.company_id)?;
             let series = forecaster.queues.get(&queue.queue_id)?;
             Some(StaffedQueue::new(company, queue, series, days.get(&queue.company_id)?, &agents))
         };
-        let queues: Vec<StaffedQueue> =
-            self.queues.iter().filter(|it| wanted(it)).filter_map(staffed).collect();
-        let of_day = |date: Date| quarter_hours(date, &self.zone).into_iter().map(move |(at, _)| (date, at));
-        let quarters: Vec<(Date, Timestamp)> = self.computed.dates().flat_map(of_day).collect();
-        let needs = self.rules.need(&queues, quarters.len());
-        let needs = needs
-            .map_err(|why| status_of(RejectionKind::FailedPrecondition, "LOAD_TOO_LARGE", why.to_string()))?;
-        let asked = quarters
-            .into_iter()
-            .zip(needs)
-            .filter(|((date, _), _)| (self.span.first..=self.span.last()).contains(date));
-        Ok(asked.map(|((_, at), need)| (at, need)).collect())
+        self.queues.iter().filter(|it| wanted(it)).filter_map(staffed).collect()
     }
+
+    /// The start of each computed quarter-hour; `None` for those outside the span.
+    fn quarter_starts(&self) -> Vec<Option<Timestamp>> {
+        let of_day = |date: Date| {
+            let asked = (self.span.first..=self.span.last()).contains(&date);
+            quarter_hours(date, &self.zone).into_iter().map(move |(at, _)| asked.then_some(at))
+        };
+        self.computed.dates().flat_map(of_day).collect()
+    }
+}
+
+fn asked(starts: &[Option<Timestamp>], needs: Vec<QuarterNeed>) -> Needs {
+    starts.iter().zip(needs).filter_map(|(at, need)| Some(((*at)?, need))).collect()
+}
+
+fn too_large(why: impl std::error::Error) -> Status {
+    status_of(RejectionKind::FailedPrecondition, "LOAD_TOO_LARGE", why.to_string())
 }

@@ -18,7 +18,8 @@ use trunkline_runtime::grpc::{RejectionKind, status_of};
 use trunkline_workforce_api::v1::adherence_service_server::AdherenceServiceServer;
 use trunkline_workforce_api::v1::roster_service_server::RosterServiceServer;
 use trunkline_workforce_api::v1::shift_request_service_server::ShiftRequestServiceServer;
-use trunkline_workforce_rules::roster::{Planner, Rejection, Week};
+use trunkline_workforce_rules::roster::{Need, Planner, Rejection, Week};
+use trunkline_workforce_rules::skills::SkillMap;
 
 use self::solver::SolverRuns;
 use crate::api::{blocking, id, invalid};
@@ -71,9 +72,22 @@ impl RosterApi {
     }
 
     /// The agents needed in each quarter-hour of a week's first `day_count` days.
-    async fn needed(&self, week: &Week, day_count: i32) -> Result<Vec<u32>, Status> {
-        let (from, to) = (week.midnight(0), week.midnight(day_count));
-        Box::pin(crate::forecast::agents_needed(&self.context, &week.staff_group_id, from, to)).await
+    async fn needed(&self, week: &Week, day_count: i32) -> Result<Need, Status> {
+        let (from, to, skills) = (week.midnight(0), week.midnight(day_count), self.skills(week).await?);
+        Box::pin(crate::forecast::agents_needed(&self.context, &week.staff_group_id, skills, from, to)).await
+    }
+
+    /// The week's need, or none and the reason: rosters are shown and swapped without a forecast too.
+    async fn needed_if_known(&self, week: &Week) -> Result<(Need, String), Status> {
+        Ok(match self.needed(week, 7).await {
+            Ok(need) => (need, String::new()),
+            Err(status) => (Need::unknown(self.skills(week).await?), status.message().to_owned()),
+        })
+    }
+
+    async fn skills(&self, week: &Week) -> Result<SkillMap, Status> {
+        let week = week.clone();
+        self.read(move |planner| Ok(planner.skills(&week))).await
     }
 
     fn mint<T>(&self, from_name: fn(&str) -> Result<T, IdError>) -> Result<T, Status> {
@@ -92,6 +106,7 @@ fn refused(rejection: Rejection) -> Status {
     let (kind, reason) = match &rejection {
         Rejection::UnknownStaffGroup(_) => (RejectionKind::NotFound, "UNKNOWN_STAFF_GROUP"),
         Rejection::UnknownAgent(_) => (RejectionKind::NotFound, "UNKNOWN_AGENT"),
+        Rejection::UnknownQueue(_) => (RejectionKind::NotFound, "UNKNOWN_QUEUE"),
         Rejection::UnknownRequest => (RejectionKind::NotFound, "UNKNOWN_REQUEST"),
         Rejection::Malformed(_) => (RejectionKind::InvalidArgument, "MALFORMED_ROSTER"),
         Rejection::ShiftGone(_) => (RejectionKind::Conflict, "SHIFT_GONE"),

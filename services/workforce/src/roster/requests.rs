@@ -10,7 +10,7 @@ use trunkline_proto::convert::workforce::shifts;
 use trunkline_runtime::paging::{PageSizes, Pager};
 use trunkline_workforce_api::v1 as wire;
 use trunkline_workforce_api::v1::shift_request_service_server::ShiftRequestService;
-use trunkline_workforce_rules::roster::{DAY, Planner, Rejection, RequestId, Week, calendar};
+use trunkline_workforce_rules::roster::{DAY, Planner, Rejection, RequestId, SwapTerms, Week, calendar};
 
 use super::{RosterApi, instant, refused, views};
 use crate::api::{Answer, id};
@@ -36,8 +36,11 @@ impl ShiftRequestService for RosterApi {
     ) -> Answer<wire::ListSwapOptionsResponse> {
         let (agent_id, from) =
             (id::<AgentId>(&request.get_ref().agent_id)?, instant("from_ms", request.get_ref().from_ms)?);
+        let giver_id = agent_id.clone();
+        let week = self.read(move |planner| Ok(planner.published(&giver_id, from)?.0)).await?;
+        let (need, _) = self.needed_if_known(&week).await?;
         let options = self.read(move |planner| {
-            let options = planner.swap_options(&agent_id, from)?;
+            let options = planner.swap_options(&agent_id, from, &need)?;
             Ok(options
                 .into_iter()
                 .map(|(other_id, shift)| views::colleague(planner, other_id, shift))
@@ -143,24 +146,18 @@ impl ShiftRequestService for RosterApi {
         let request = request.into_inner();
         let staff_group_id: StaffGroupId = id(&request.staff_group_id)?;
         let pager = Pager::new(request.page_size, &request.page_token, PageSizes::WHOLE)?;
+
         let (requests, weeks) =
             self.read(move |planner| open_requests(planner, &staff_group_id, &request.agent_id)).await?;
         let (mut requests, next_page_token) = pager.sort(requests, |it| (it.from_ms, it.request_id.clone()));
         for week in weeks.into_values().take(WEEK_COUNT_MAX) {
             // Without a forecast, requests are decided without it.
-            let Ok(needed) = self.needed(&week, 7).await else { continue };
+            let Ok(need) = self.needed(&week, 7).await else { continue };
             let with_cover = self.read(move |planner| {
-                let leave = i32::from(wire::ShiftRequestKind::Leave);
-                for it in requests.iter_mut().filter(|it| it.kind == leave && it.shortfall.is_none()) {
-                    let Ok(agent_id) = it.agent_id.parse() else { continue };
-                    let short = planner.shortfall_without(
-                        &week,
-                        &needed,
-                        &agent_id,
-                        Timestamp(it.from_ms),
-                        Timestamp(it.to_ms),
-                    );
-                    it.shortfall = short.map(|it| views::shortfall(&it, None));
+                let cover = planner.cover(&week, &need, false);
+                for it in requests.iter_mut().filter(|it| it.shortfall.is_none()) {
+                    let shortfall = planner.request_shortfall(&week, &cover, &it.request_id.parse()?);
+                    it.shortfall = shortfall.map(|it| views::shortfall(&it, &need.skills, None));
                 }
                 Ok(requests)
             });
@@ -219,7 +216,7 @@ fn agent_view(planner: &Planner<'_>, agent_id: &AgentId) -> Result<wire::ListAge
     })
 }
 
-/// A staff group's open requests, and the weeks in which their leave would remove shifts, by start.
+/// A staff group's open requests, and the weeks in which their leave or swap would remove shifts, by start.
 fn open_requests(
     planner: &Planner<'_>,
     staff_group_id: &StaffGroupId,
@@ -243,6 +240,10 @@ fn open_requests(
         if planner.is_open(it) && members.contains(&it.terms.shift().agent_id) {
             let violations = views::violations(planner.swap_violations(&it.terms));
             requests.push(wire::ShiftRequest { violations, ..views::swap(planner, swap_id, it) });
+            if let SwapTerms::Exchange { given, .. } = &it.terms {
+                let week = planner.week_at(staff_group_id, given.from)?;
+                weeks.insert(week.midnight(0), week);
+            }
         }
     }
     requests.sort_by_key(|it| it.from_ms);

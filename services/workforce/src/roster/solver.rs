@@ -86,8 +86,8 @@ impl RosterApi {
             return Err(invalid("TOO_MANY_MOVES", format!("move_count is at most {MOVE_COUNT_MAX}")));
         }
         let week = self.week(&request.staff_group_id, &request.week)?;
-        let (needed, planned) = (self.needed(&week, 8).await?, week.clone());
-        let input = self.read(move |planner| planner.solver_input(&planned, &needed)).await?;
+        let (need, planned) = (self.needed(&week, 8).await?, week.clone());
+        let input = self.read(move |planner| planner.solver_input(&planned, &need)).await?;
         let (api, run) = (self.clone(), self.runs.begin(&week)?);
         tokio::spawn(async move {
             match api.draft(&week, input, request, Arc::clone(&run)).await {

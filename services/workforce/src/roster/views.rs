@@ -5,8 +5,9 @@ use trunkline_model::vocabulary::{AbsenceId, AgentId, SwapId};
 use trunkline_proto::convert::workforce::request_status_number;
 use trunkline_workforce_api::v1 as wire;
 use trunkline_workforce_rules::roster::{
-    Absence, Planner, Rule, Shortfall, Swap, SwapTerms, Violation, Week,
+    Absence, Cover, Need, Planner, Rule, Shortfall, Swap, SwapTerms, Violation, Week,
 };
+use trunkline_workforce_rules::skills::{PlannedSkill, SkillMap};
 
 const VIOLATION_COUNT_MAX: usize = 200;
 
@@ -26,6 +27,7 @@ fn rule(rule: Rule) -> i32 {
         Rule::Certification => Wire::Certification,
         Rule::Membership => Wire::Membership,
         Rule::Templates => Wire::Templates,
+        Rule::Skills => Wire::Skills,
     };
     rule.into()
 }
@@ -40,13 +42,38 @@ pub(super) fn violations(violations: Vec<Violation>) -> Vec<wire::RuleViolation>
     violations.into_iter().take(VIOLATION_COUNT_MAX).map(view).collect()
 }
 
-pub(super) fn shortfall(it: &Shortfall, binding: Option<Rule>) -> wire::Shortfall {
+pub(super) fn shortfall(it: &Shortfall, map: &SkillMap, binding: Option<Rule>) -> wire::Shortfall {
+    let short: Vec<_> = map.sets[it.set].skills.iter().map(|it| &map.skills[*it]).collect();
+    let all = short.len() == map.skills.len();
     wire::Shortfall {
         from_ms: it.from.0,
         to_ms: it.to.0,
         agent_count: it.agent_count,
         rule: binding.map_or(0, rule),
+        skill_names: short.iter().filter(|_| !all).map(|it| it.name.clone()).collect(),
+        queue_ids: short.iter().flat_map(|it| &it.queue_ids).map(ToString::to_string).collect(),
+        unstaffed_ms: it.unstaffed.0,
     }
+}
+
+pub(super) fn skills(
+    need: &Need,
+    cover: &Cover<'_>,
+    shown: impl Fn(&AgentId) -> bool,
+) -> Vec<wire::SkillCover> {
+    let view = |(nth, skill): (usize, &PlannedSkill)| {
+        let (missing, unstaffed) = cover.shortage(nth);
+        wire::SkillCover {
+            name: skill.name.clone(),
+            queue_ids: skill.queue_ids.iter().map(ToString::to_string).collect(),
+            agent_ids: need.skills.holders(nth).filter(|it| shown(it)).map(ToString::to_string).collect(),
+            needed_count: need.counts[nth].clone(),
+            scheduled_count: cover.skilled[nth].iter().map(|it| it.unsigned_abs()).collect(),
+            missing_ms: missing.0,
+            unstaffed_ms: unstaffed.0,
+        }
+    };
+    need.skills.skills.iter().enumerate().map(view).collect()
 }
 
 pub(super) fn agent_week(

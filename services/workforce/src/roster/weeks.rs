@@ -4,14 +4,14 @@ use futures::stream::{Iter, iter};
 use tonic::{Request, Response, Status};
 use trunkline_exports::{Format, Translation};
 use trunkline_model::facts::workforce::{RequestStatus, WorkforceFact};
-use trunkline_model::vocabulary::{AgentId, StaffGroupId, SwapId};
+use trunkline_model::vocabulary::{AgentId, QueueId, StaffGroupId, SwapId};
 use trunkline_proto::convert::workforce::{read_shifts, shifts};
 use trunkline_runtime::paging::{PageSizes, Pager};
 use trunkline_tables::text::{Text, encoding};
 use trunkline_workforce_api::v1 as wire;
 use trunkline_workforce_api::v1::roster_service_server::RosterService;
 use trunkline_workforce_rules::roster::sheet::{self, SheetRow, SheetWording};
-use trunkline_workforce_rules::roster::{Planner, Rejection, Week};
+use trunkline_workforce_rules::roster::{Need, Planner, Rejection, Week};
 
 use super::{RosterApi, instant, views};
 use crate::api::{Answer, blocking, id, invalid, optional_id};
@@ -34,15 +34,14 @@ impl RosterService for RosterApi {
         let request = request.into_inner();
         let week = self.week(&request.staff_group_id, &request.week)?;
         let only: Option<AgentId> = optional_id(&request.agent_id)?;
-        // A roster is shown without a forecast too.
-        let (needed, need_problem) = match self.needed(&week, 7).await {
-            Ok(needed) => (needed, String::new()),
-            Err(status) => (Vec::new(), status.message().to_owned()),
-        };
+        let queue_id: Option<QueueId> = optional_id(&request.queue_id)?;
+        let (need, need_problem) = self.needed_if_known(&week).await?;
         // Read first: a run that has ended has its draft in what is read next.
         let solver = self.runs.status(&week);
         let view = self
-            .read(move |planner| Ok(week_view(planner, &week, !request.published, only.as_ref(), needed)))
+            .read(move |planner| {
+                week_view(planner, &week, !request.published, only.as_ref(), queue_id, &need)
+            })
             .await?;
         Ok(Response::new(wire::GetWeekRosterResponse { need_problem, solver, ..view }))
     }
@@ -156,10 +155,11 @@ impl RosterService for RosterApi {
         let staff_group_id: StaffGroupId = id(&request.staff_group_id)?;
         let (from, to) = (instant("from_ms", request.from_ms)?, instant("to_ms", request.to_ms)?);
         let pager = Pager::new(request.page_size, &request.page_token, PageSizes::WHOLE)?;
+        let queue_ids = request.queue_ids.iter().map(|it| id(it)).collect::<Result<Vec<QueueId>, _>>()?;
         let listed = self.read(move |planner| {
             let week = planner.week_at(&staff_group_id, from)?;
             let key = |it: &&AgentId| (planner.hours(&week, it, false).0.0, (*it).clone());
-            let (page, next_page_token) = pager.sort(planner.candidates(&week, from, to)?, key);
+            let (page, next_page_token) = pager.sort(planner.candidates(&week, (from, to), &queue_ids)?, key);
             let agents = page.into_iter().map(|it| views::agent_week(planner, &week, it, false)).collect();
             Ok(wire::ListCoverCandidatesResponse { agents, next_page_token })
         });
@@ -210,8 +210,9 @@ fn week_view(
     week: &Week,
     draft: bool,
     only: Option<&AgentId>,
-    needed: Vec<u32>,
-) -> wire::GetWeekRosterResponse {
+    queue_id: Option<QueueId>,
+    need: &Need,
+) -> Result<wire::GetWeekRosterResponse, Rejection> {
     let (roster, shown) = (planner.roster(week), |agent_id: &AgentId| only.is_none_or(|it| it == agent_id));
     let mut agents = planner.members(week);
     agents.extend(roster.shifts(draft).iter().map(|it| &it.agent_id));
@@ -226,10 +227,15 @@ fn week_view(
     });
     let mut violations = planner.violations(week, draft);
     violations.retain(|it| shown(&it.agent_id));
-    let scheduled = planner.scheduled(week, draft);
-    let shortfalls = planner.shortfalls(week, &needed, &scheduled).into_iter().take(SHORTFALL_COUNT_MAX);
+    let (cover, skills) = (planner.cover(week, need, draft), &need.skills);
+    let mut shortfalls = cover.shortfalls();
+    if let Some(queue_id) = queue_id {
+        let skill = skills.skill_of(&queue_id).ok_or(Rejection::UnknownQueue(queue_id))?;
+        shortfalls.retain(|it| skills.sets[it.set].skills.contains(&skill));
+    }
+    let shortfall = |it| views::shortfall(it, skills, planner.binding_rule(week, draft, skills, it));
     let drafted = roster.draft.as_ref().filter(|_| draft);
-    wire::GetWeekRosterResponse {
+    Ok(wire::GetWeekRosterResponse {
         week: week.monday.to_string(),
         time_zone: planner.zone_name(),
         midnight_ms: (0..=7).map(|day| week.midnight(day).0).collect(),
@@ -239,15 +245,16 @@ fn week_view(
         agents: agents.iter().map(|it| views::agent_week(planner, week, it, draft)).collect(),
         leave: leave.collect(),
         violations: views::violations(violations),
-        scheduled_count: scheduled.iter().map(|it| it.unsigned_abs()).collect(),
-        shortfalls: shortfalls
-            .map(|it| views::shortfall(&it, planner.binding_rule(week, draft, it.peak_at)))
-            .collect(),
-        needed_count: needed,
+        scheduled_count: cover.scheduled.iter().map(|it| it.unsigned_abs()).collect(),
+        needed_count: need.total(),
+        missing_count: cover.missing(),
+        skills: views::skills(need, &cover, shown),
+        shortfalls: shortfalls.iter().take(SHORTFALL_COUNT_MAX).map(shortfall).collect(),
+        shortfall_count: shortfalls.len() as u32,
         seed_number: drafted.map_or(0, |it| it.seed),
         move_count: drafted.map_or(0, |it| it.move_count),
         ..wire::GetWeekRosterResponse::default()
-    }
+    })
 }
 
 fn wording(language: &str) -> Result<Option<SheetWording>, Status> {

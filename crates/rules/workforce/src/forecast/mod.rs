@@ -44,4 +44,5 @@ pub use model::{HISTORY_DAY_COUNT_MAX, HISTORY_DAY_COUNT_MIN, UnusualDay};
 pub use season::SEASON_DAY_COUNT;
 pub use series::QueueSeries;
 pub use shifts::LevelShift;
+
 pub use staffing::{BACKLOG_DAY_COUNT, QuarterNeed, StaffedQueue, StaffingRules};

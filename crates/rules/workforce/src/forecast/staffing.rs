@@ -1,15 +1,17 @@
 //! The agents that a staff group needs on queue, by quarter-hour.
 //!
-//! Calls and chats of all queues are one load for Erlang C, because the sum over queues overstaffs. E-mails and tasks are a
+//! Calls and chats of queues that share agents are one load for Erlang C, because the sum over queues overstaffs. E-mails and tasks are a
 //! backlog with a deadline, and fill the valleys that the calls leave.
 
 use trunkline_model::facts::{Agent, Company, Queue, ServiceGoal};
-use trunkline_model::vocabulary::{Channel, Millis, TermMetric};
+use trunkline_model::vocabulary::{Millis, QueueId};
 use trunkline_reporting_rules::{Demand, Goal, StaffingError, staffing};
 
 use super::day::ForecastDay;
 use super::demand::{QUARTER_HOUR, SLOT_COUNT};
 use super::series::QueueSeries;
+use crate::deadline::deadline;
+use crate::skills::SkillMap;
 
 /// Backlog is worked off within this many days, whatever its deadline.
 pub const BACKLOG_DAY_COUNT: i32 = 2;
@@ -23,6 +25,7 @@ const BACKLOG_LOAD_MAX: f64 = 10_000.0;
 /// One queue's work in successive quarter-hours.
 #[derive(Debug, Clone, PartialEq)]
 pub struct StaffedQueue {
+    pub queue_id: QueueId,
     pub volume: Vec<f64>,
     /// The agent's time that one contact takes: its handle time, divided by the contacts that an agent has at once.
     pub work_ms: Vec<f64>,
@@ -66,8 +69,9 @@ impl StaffedQueue {
         let rules = agents.iter().flat_map(|it| &it.channels).filter(|it| it.channel == channel);
         let capacities: Vec<f64> = rules.map(|it| f64::from(it.capacity)).collect();
         let at_once = (capacities.iter().sum::<f64>() / capacities.len().max(1) as f64).max(1.0);
-        let deadline = matches!(channel, Channel::Email | Channel::Task).then(|| deadline(company, queue));
+        let deadline = deadline(company, queue);
         let mut staffed = Self {
+            queue_id: queue.queue_id.clone(),
             volume: Vec::new(),
             work_ms: Vec::new(),
             open: Vec::new(),
@@ -90,34 +94,69 @@ impl StaffedQueue {
     }
 }
 
-/// The threshold of the term about first responses, else the queue's own, else a day.
-fn deadline(company: &Company, queue: &Queue) -> Millis {
-    let terms = company.terms.iter().filter(|it| it.queues.is_empty() || it.queues.contains(&queue.queue_id));
-    let agreed = terms
-        .filter(|it| it.metric == TermMetric::FirstResponseInTime)
-        .map(|it| it.service_level.threshold_ms);
-    let set = agreed.chain([queue.service_level_threshold_ms]).find(|it| *it > Millis::ZERO);
-    set.unwrap_or(Millis::from_secs(86_400))
-}
-
 impl StaffingRules {
-    /// The agents for `count` quarter-hours.
+    /// The agents for `count` quarter-hours, if each serves every queue.
     ///
     /// # Errors
     /// When a load is too large to compute.
     pub fn need(&self, queues: &[StaffedQueue], count: usize) -> Result<Vec<QuarterNeed>, StaffingError> {
-        let live = (0..count).map(|nth| {
-            Ok(QuarterNeed { live_count: self.live_count(queues, nth)?, ..QuarterNeed::default() })
+        Ok(self.need_of_sets(queues, &[queues.iter().collect()], |_| Some(0), count)?.remove(0))
+    }
+
+    /// The agents for `count` quarter-hours, by set of skills.
+    ///
+    /// # Errors
+    /// When a load is too large to compute.
+    pub fn need_by_skill(
+        &self,
+        queues: &[StaffedQueue],
+        skills: &SkillMap,
+        count: usize,
+    ) -> Result<Vec<Vec<QuarterNeed>>, StaffingError> {
+        let of_queues: Vec<_> =
+            queues.iter().filter_map(|it| Some((skills.skill_of(&it.queue_id)?, it))).collect();
+        let sets = skills.sets.iter().map(|set| {
+            of_queues
+                .iter()
+                .filter(|(skill, _)| set.skills.contains(skill))
+                .map(|(_, queue)| *queue)
+                .collect()
         });
-        let mut needs = live.collect::<Result<Vec<_>, StaffingError>>()?;
-        let mut backlogs: Vec<_> = queues.iter().filter_map(|it| Some((it.deadline?, it))).collect();
+        // A backlog fills only the valleys of work that its own agents must do. Other valleys may find them all at home.
+        let closure =
+            |queue: &StaffedQueue| skills.skill_of(&queue.queue_id).map(|it| skills.skills[it].closure);
+        self.need_of_sets(queues, &sets.collect::<Vec<_>>(), closure, count)
+    }
+
+    /// `valleys` names the set into whose valleys a backlog goes.
+    fn need_of_sets(
+        &self,
+        queues: &[StaffedQueue],
+        sets: &[Vec<&StaffedQueue>],
+        valleys: impl Fn(&StaffedQueue) -> Option<usize>,
+        count: usize,
+    ) -> Result<Vec<Vec<QuarterNeed>>, StaffingError> {
+        let live = |set: &Vec<&StaffedQueue>| -> Result<Vec<_>, StaffingError> {
+            let need =
+                |nth| Ok(QuarterNeed { live_count: self.live_count(set, nth)?, ..QuarterNeed::default() });
+            (0..count).map(need).collect()
+        };
+        let mut needs = sets.iter().map(live).collect::<Result<Vec<_>, _>>()?;
+        let calls: Vec<bool> = (0..count).map(|nth| needs.iter().any(|it| it[nth].live_count > 0)).collect();
+        let mut backlogs: Vec<_> =
+            queues.iter().filter_map(|it| Some((it.deadline?, valleys(it)?, it))).collect();
         // The most urgent work has the first choice of valleys.
-        backlogs.sort_by_key(|(deadline, _)| *deadline);
-        for (deadline, queue) in backlogs {
-            self.place_backlog(queue, deadline, &mut needs)?;
+        backlogs.sort_by_key(|(deadline, ..)| *deadline);
+        for (deadline, valleys, queue) in backlogs {
+            let placed = self.place_backlog(queue, deadline, &calls, &needs[valleys])?;
+            for (set, needs) in sets.iter().zip(&mut needs) {
+                if set.iter().any(|it| it.queue_id == queue.queue_id) {
+                    needs.iter_mut().zip(&placed).for_each(|(need, count)| need.backlog_count += count);
+                }
+            }
         }
         let present = u64::from(WHOLE - self.shrinkage_basis_points.min(WHOLE - 1));
-        for need in &mut needs {
+        for need in needs.iter_mut().flatten() {
             let agents =
                 (u64::from(need.live_count + need.backlog_count) * u64::from(WHOLE)).div_ceil(present);
             need.agent_count = u32::try_from(agents).unwrap_or(u32::MAX);
@@ -130,7 +169,7 @@ impl StaffingRules {
     }
 
     /// The fewest agents with whom every queue that has contacts reaches its goal.
-    fn live_count(&self, queues: &[StaffedQueue], nth: usize) -> Result<u32, StaffingError> {
+    fn live_count(&self, queues: &[&StaffedQueue], nth: usize) -> Result<u32, StaffingError> {
         let live = || queues.iter().filter(|it| it.deadline.is_none() && it.volume[nth] > 0.0);
         let volume: f64 = live().map(|it| it.volume[nth]).sum();
         if volume < VOLUME_MIN {
@@ -160,21 +199,22 @@ impl StaffingRules {
         })
     }
 
-    /// Adds one agent for a quarter-hour whenever work is left, where the fewest agents are before its deadline.
+    /// The agents for a backlog: one for a quarter-hour whenever work is left, where the fewest agents are before its deadline.
     fn place_backlog(
         &self,
         queue: &StaffedQueue,
         deadline: Millis,
-        needs: &mut [QuarterNeed],
-    ) -> Result<(), StaffingError> {
+        calls: &[bool],
+        needs: &[QuarterNeed],
+    ) -> Result<Vec<u32>, StaffingError> {
         // Without opening hours of its own, backlog is worked while the group takes calls.
-        let follows_calls = queue.open.iter().all(|it| *it) && needs.iter().any(|it| it.live_count > 0);
-        let workable = |nth: &usize| queue.open[*nth] && (!follows_calls || needs[*nth].live_count > 0);
+        let follows_calls = queue.open.iter().all(|it| *it) && calls.contains(&true);
+        let workable = |nth: &usize| queue.open[*nth] && (!follows_calls || calls[*nth]);
         let workable: Vec<usize> = (0..needs.len()).filter(workable).collect();
         let reach =
             ((deadline.0 / QUARTER_HOUR.0) as usize).clamp(1, BACKLOG_DAY_COUNT as usize * SLOT_COUNT);
         let capacity_ms = QUARTER_HOUR.0 as f64 * f64::from(self.occupancy_max()) / f64::from(WHOLE);
-        let mut left = 0.0;
+        let (mut placed, mut left) = (vec![0; needs.len()], 0.0);
         for (arrived, (volume, work_ms)) in queue.volume.iter().zip(&queue.work_ms).enumerate() {
             let load = volume * work_ms / capacity_ms;
             if load > BACKLOG_LOAD_MAX {
@@ -186,12 +226,13 @@ impl StaffingRules {
             let Some(first) = later.first() else { break };
             let window = &later[..later.partition_point(|it| *it < first + reach)];
             while left > 1e-9 {
-                let valley =
-                    window.iter().min_by_key(|it| needs[**it].live_count + needs[**it].backlog_count);
-                needs[*valley.unwrap_or(first)].backlog_count += 1;
+                let valley = window
+                    .iter()
+                    .min_by_key(|it| needs[**it].live_count + needs[**it].backlog_count + placed[**it]);
+                placed[*valley.unwrap_or(first)] += 1;
                 left -= 1.0;
             }
         }
-        Ok(())
+        Ok(placed)
     }
 }

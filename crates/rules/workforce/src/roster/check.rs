@@ -23,6 +23,7 @@ pub enum Rule {
     Certification,
     Membership,
     Templates,
+    Skills,
 }
 
 /// A rule that a shift breaks. A rule about several shifts names the last of them in the week.

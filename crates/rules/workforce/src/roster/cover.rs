@@ -1,40 +1,117 @@
-//! Compares a roster with the agents needed, and says what keeps a shortfall open.
+//! Compares a roster with the agents that each skill needs.
 
+use std::cmp::Reverse;
 use std::collections::BTreeMap;
 
-use trunkline_model::facts::ShiftTemplate;
 use trunkline_model::facts::workforce::Shift;
-use trunkline_model::vocabulary::{AgentId, Millis, Timestamp};
+use trunkline_model::vocabulary::{Millis, Timestamp};
 
+use super::Planner;
 use super::week::{QUARTER, Week};
-use super::{Planner, Rejection, Rule, breaks};
+use crate::skills::SkillMap;
 
-/// Quarter-hours in a row with fewer agents than needed.
+/// A skill without any agent for this long is worse than any shortage. A lone agent's break is shorter.
+const UNSTAFFED_LONG: Millis = Millis::from_secs(3_600);
+
+/// The agents that a week needs on queue.
+#[derive(Debug, Clone)]
+pub struct Need {
+    pub skills: SkillMap,
+    /// By set of skills, and quarter-hour from Monday's midnight on. Without a forecast there are no quarter-hours.
+    pub counts: Vec<Vec<u32>>,
+}
+
+impl Need {
+    /// The need of a week without a forecast.
+    pub fn unknown(skills: SkillMap) -> Self {
+        Self { counts: vec![Vec::new(); skills.sets.len()], skills }
+    }
+
+    /// The agents of all skills in each quarter-hour.
+    pub fn total(&self) -> Vec<u32> {
+        let total = |quarter: usize| self.skills.pools().map(|pool| self.counts[pool][quarter]).sum();
+        (0..self.counts.first().map_or(0, Vec::len)).map(total).collect()
+    }
+
+    /// Adds `step` to each set of skills in which a shift counts.
+    pub(super) fn count(&self, week: &Week, counts: &mut [Vec<i32>], shift: &Shift, step: i32) {
+        for set in self.skills.sets_of(&shift.agent_id, shift.from) {
+            count(week, &mut counts[*set], shift, step);
+        }
+    }
+}
+
+/// Quarter-hours in a row with fewer agents than a skill, or several together, need.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub struct Shortfall {
+    /// The skills that are short at its peak, as an index into [`SkillMap::sets`].
+    pub set: usize,
     pub from: Timestamp,
     pub to: Timestamp,
     /// The most agents that are missing.
     pub agent_count: u32,
     /// The middle of the first quarter-hour in which so many are missing.
     pub peak_at: Timestamp,
+    /// The missing agents' time.
+    pub missing: Millis,
+    /// The time without any agent.
+    pub unstaffed: Millis,
+}
+
+impl Shortfall {
+    /// A key that sorts the worst first.
+    pub fn rank(&self) -> impl Ord + use<> {
+        (Reverse((Some(self.unstaffed).filter(|it| *it >= UNSTAFFED_LONG), self.missing)), self.from)
+    }
+}
+
+/// A set of skills that is short in one quarter-hour.
+#[derive(Debug, Clone, Copy)]
+struct Gap {
+    set: usize,
+    quarter: usize,
+    agent_count: u32,
+    unstaffed: bool,
+}
+
+/// The agents on queue in each quarter-hour of a week, beside its need.
+pub struct Cover<'a> {
+    /// With any skill or none.
+    pub scheduled: Vec<i32>,
+    /// By set of skills.
+    pub skilled: Vec<Vec<i32>>,
+    week: &'a Week,
+    need: &'a Need,
+    now: Timestamp,
 }
 
 /// Adds `step` to each quarter-hour in which a shift is on queue.
-pub(super) fn count(week: &Week, counts: &mut [i32], shift: &Shift, step: i32) {
+fn count(week: &Week, counts: &mut [i32], shift: &Shift, step: i32) {
     for (from, to) in shift.on_queue() {
         let quarters = week.quarters(from, to, counts.len());
         counts[quarters].iter_mut().for_each(|it| *it += step);
     }
 }
 
-impl<'a> Planner<'a> {
-    /// The agents on queue in each quarter-hour of the week. The previous Sunday's night shifts count too.
-    pub fn scheduled(&self, week: &Week, draft: bool) -> Vec<i32> {
-        let mut counts = vec![0; (week.midnight(7).since(week.midnight(0)).0 / QUARTER.0) as usize];
-        let shifts = self.neighbours(week).into_iter().chain(self.roster(week).shifts(draft));
-        shifts.for_each(|it| count(week, &mut counts, it, 1));
-        counts
+impl Planner<'_> {
+    /// The skills of the week's agents, and of others whose shifts reach into it.
+    pub fn skills(&self, week: &Week) -> SkillMap {
+        let roster = self.roster(week);
+        let shifts = self.neighbours(week).into_iter().chain(roster.shifts(true)).chain(&roster.published);
+        let agent_ids = self.members(week).into_iter().chain(shifts.map(|it| &it.agent_id));
+        let midnights = (-1..=8).map(|day| week.midnight(day)).collect();
+        SkillMap::new(self.directory, self.now, &week.staff_group_id, agent_ids, midnights)
+    }
+
+    /// The cover of the draft or the published roster. The previous Sunday's night shifts count too.
+    pub fn cover<'a>(&self, week: &'a Week, need: &'a Need, draft: bool) -> Cover<'a> {
+        let mut scheduled = vec![0; (week.midnight(7).since(week.midnight(0)).0 / QUARTER.0) as usize];
+        let mut skilled = vec![scheduled.clone(); need.counts.len()];
+        for shift in self.neighbours(week).into_iter().chain(self.roster(week).shifts(draft)) {
+            count(week, &mut scheduled, shift, 1);
+            need.count(week, &mut skilled, shift, 1);
+        }
+        Cover { scheduled, skilled, week, need, now: self.now }
     }
 
     /// The published shifts of other weeks that overlap this one or the next Monday.
@@ -44,142 +121,116 @@ impl<'a> Planner<'a> {
         shifts.retain(|it| !week.contains(it.from));
         shifts
     }
+}
 
-    /// The shortfalls from the current quarter-hour on, by missing agent time, largest first.
-    pub fn shortfalls(&self, week: &Week, needed: &[u32], scheduled: &[i32]) -> Vec<Shortfall> {
-        let starts = (0..).map(|nth| week.midnight(0) + Millis(nth * QUARTER.0));
-        let missing = needed
-            .iter()
-            .zip(scheduled)
-            .map(|(needed, scheduled)| needed.saturating_sub((*scheduled).max(0) as u32));
-        let quarters: Vec<(Timestamp, u32)> =
-            starts.zip(missing).filter(|(at, count)| *count > 0 && *at + QUARTER > self.now).collect();
-        let mut runs: Vec<_> = quarters.chunk_by(|one, next| one.0 + QUARTER == next.0).collect();
-        runs.sort_by_key(|run| std::cmp::Reverse(run.iter().map(|it| it.1).sum::<u32>()));
-        let shortfall = |run: &[(Timestamp, u32)]| {
-            let (peak, agent_count) = *run.iter().rev().max_by_key(|it| it.1)?;
+impl Cover<'_> {
+    /// The fewest further agents that would cover every skill in each quarter-hour.
+    pub fn missing(&self) -> Vec<u32> {
+        let mut by_pool: BTreeMap<(usize, usize), u32> = BTreeMap::new();
+        for gap in self.gaps() {
+            let most = by_pool.entry((gap.quarter, self.need.skills.sets[gap.set].pool)).or_default();
+            *most = gap.agent_count.max(*most);
+        }
+        let mut missing = vec![0; self.need.total().len().min(self.scheduled.len())];
+        by_pool.into_iter().for_each(|((quarter, _), count)| missing[quarter] += count);
+        missing
+    }
+
+    /// A skill's missing agents' time, and its time without any agent, from the current quarter-hour on.
+    pub fn shortage(&self, skill: usize) -> (Millis, Millis) {
+        spans(&self.gaps_of(skill).filter(|it| self.is_ahead(it)).collect::<Vec<_>>())
+    }
+
+    /// The shortfalls from the current quarter-hour on, the worst first.
+    pub fn shortfalls(&self) -> Vec<Shortfall> {
+        self.join(self.gaps().collect())
+    }
+
+    /// The worst shortfall that a change of shifts would cause or deepen.
+    pub fn shortfall_after(&self, removed: &[Shift], added: &[Shift]) -> Option<Shortfall> {
+        let mut steps: BTreeMap<usize, Vec<i32>> = BTreeMap::new();
+        for (shift, step) in removed.iter().map(|it| (it, -1)).chain(added.iter().map(|it| (it, 1))) {
+            for set in self.need.skills.sets_of(&shift.agent_id, shift.from) {
+                count(
+                    self.week,
+                    steps.entry(*set).or_insert_with(|| vec![0; self.scheduled.len()]),
+                    shift,
+                    step,
+                );
+            }
+        }
+        let gaps = steps.iter().flat_map(|(set, steps)| {
+            let losses = steps.iter().enumerate().filter(|(_, step)| **step < 0);
+            losses.filter_map(|(quarter, step)| self.gap(*set, quarter, *step))
+        });
+        self.join(gaps.collect()).first().copied()
+    }
+
+    fn gaps(&self) -> impl Iterator<Item = Gap> {
+        (0..self.skilled.len()).flat_map(|set| self.gaps_of(set))
+    }
+
+    fn gaps_of(&self, set: usize) -> impl Iterator<Item = Gap> {
+        (0..self.scheduled.len()).filter_map(move |quarter| self.gap(set, quarter, 0))
+    }
+
+    fn gap(&self, set: usize, quarter: usize, step: i32) -> Option<Gap> {
+        let present = (self.skilled[set][quarter] + step).max(0).unsigned_abs();
+        let agent_count = self.need.counts[set].get(quarter)?.saturating_sub(present);
+        (agent_count > 0).then_some(Gap { set, quarter, agent_count, unstaffed: present == 0 })
+    }
+
+    fn start(&self, quarter: usize) -> Timestamp {
+        self.week.midnight(0) + Millis(quarter as i64 * QUARTER.0)
+    }
+
+    fn is_ahead(&self, gap: &Gap) -> bool {
+        self.start(gap.quarter + 1) > self.now
+    }
+
+    /// Joins gaps to shortfalls. A short skill makes its combinations short too, so a combination is named only when it misses
+    /// more agents than its skills, and then only the worst of a pool.
+    fn join(&self, mut gaps: Vec<Gap>) -> Vec<Shortfall> {
+        let SkillMap { skills, sets, .. } = &self.need.skills;
+        let place = |it: &Gap| (sets[it.set].pool, it.quarter);
+        gaps.retain(|it| self.is_ahead(it));
+        gaps.sort_by_key(|it| (place(it), it.set));
+        let mut named: BTreeMap<usize, Vec<Gap>> = BTreeMap::new();
+        for gaps in gaps.chunk_by(|one, next| place(one) == place(next)) {
+            let (singles, combinations) = gaps.split_at(gaps.partition_point(|it| it.set < skills.len()));
+            singles.iter().for_each(|it| named.entry(it.set).or_default().push(*it));
+            let unexplained = combinations.iter().filter(|gap| {
+                let own = singles.iter().filter(|it| sets[gap.set].skills.contains(&it.set));
+                gap.agent_count > own.map(|it| it.agent_count).sum()
+            });
+            if let Some(worst) =
+                unexplained.max_by_key(|it| (it.agent_count, Reverse(sets[it.set].skills.len())))
+            {
+                named.entry(sets[worst.set].pool).or_default().push(*worst);
+            }
+        }
+        let shortfall = |run: &[Gap]| {
+            let (peak, (missing, unstaffed)) =
+                (run.iter().rev().max_by_key(|it| it.agent_count)?, spans(run));
             Some(Shortfall {
-                from: run.first()?.0,
-                to: run.last()?.0 + QUARTER,
-                agent_count,
-                peak_at: peak + Millis(QUARTER.0 / 2),
+                set: peak.set,
+                from: self.start(run.first()?.quarter),
+                to: self.start(run.last()?.quarter + 1),
+                agent_count: peak.agent_count,
+                peak_at: self.start(peak.quarter) + Millis(QUARTER.0 / 2),
+                missing,
+                unstaffed,
             })
         };
-        runs.into_iter().filter_map(shortfall).collect()
-    }
-
-    /// The largest shortfall in the published shifts that an agent would miss during a span.
-    pub fn shortfall_without(
-        &self,
-        week: &Week,
-        needed: &[u32],
-        agent_id: &AgentId,
-        from: Timestamp,
-        to: Timestamp,
-    ) -> Option<Shortfall> {
-        let before = self.scheduled(week, false);
-        let mut after = before.clone();
-        for shift in self.roster(week).shifts_of(agent_id, false).filter(|it| it.from < to && from < it.to) {
-            count(week, &mut after, shift, -1);
-        }
-        let affected = needed
-            .iter()
-            .zip(before.iter().zip(&after))
-            .map(|(needed, (before, after))| if before == after { 0 } else { *needed });
-        self.shortfalls(week, &affected.collect::<Vec<_>>(), &after).first().copied()
-    }
-
-    /// The rule that keeps most agents from one more shift over an instant. `None` when an agent could work it.
-    pub fn binding_rule(&self, week: &Week, draft: bool, at: Timestamp) -> Option<Rule> {
-        let day = week.day_of(at);
-        let mut options: Vec<(Timestamp, &ShiftTemplate)> = Vec::new();
-        for template in self.templates(week) {
-            let starts = ((day - 1).max(0)..=day)
-                .flat_map(|day| template.start_minutes().map(move |minute| week.at(day, minute)));
-            let starts: Vec<Timestamp> =
-                starts.filter(|from| *from <= at && at < *from + template.length_ms).collect();
-            // The rules of rest bind least at one of the two ends.
-            options.extend(starts.first().into_iter().chain(starts.last()).map(|from| (*from, template)));
-        }
-        if options.is_empty() {
-            return Some(Rule::Templates);
-        }
-        let mut counts: BTreeMap<Rule, usize> = BTreeMap::new();
-        for agent_id in self.members(week) {
-            let busy: Vec<i32> =
-                self.roster(week).shifts_of(agent_id, draft).map(|it| week.day_of(it.from)).collect();
-            let rules = self.work_rules(week, agent_id);
-            for (from, template) in options.iter().filter(|(from, _)| !busy.contains(&week.day_of(*from))) {
-                let shift =
-                    template_shift(agent_id, *from, template.length_ms, &template_breaks(template, &rules));
-                let broken = self.new_violations(week, draft, agent_id, None, Some(&shift));
-                *counts.entry(broken.first()?.rule).or_default() += 1;
-            }
-        }
-        Some(counts.into_iter().max_by_key(|it| it.1).map_or(Rule::Overlap, |it| it.0))
-    }
-
-    /// The agents who could work one more published shift, those with the fewest hours first.
-    ///
-    /// # Errors
-    /// When the span is no shift.
-    pub fn candidates(
-        &self,
-        week: &Week,
-        from: Timestamp,
-        to: Timestamp,
-    ) -> Result<Vec<&'a AgentId>, Rejection> {
-        let mut free = Vec::new();
-        for agent_id in self.members(week) {
-            let shift = self.extra_shift(week, agent_id, from, to)?;
-            if self.new_violations(week, false, agent_id, None, Some(&shift)).is_empty() {
-                free.push(agent_id);
-            }
-        }
-        free.sort_by_cached_key(|it| self.hours(week, it, false).0);
-        Ok(free)
-    }
-
-    /// An extra shift is pinned, because the agent has agreed to it.
-    pub(super) fn extra_shift(
-        &self,
-        week: &Week,
-        agent_id: &AgentId,
-        from: Timestamp,
-        to: Timestamp,
-    ) -> Result<Shift, Rejection> {
-        self.completed(
-            week,
-            Shift { agent_id: agent_id.clone(), from, to, activities: Vec::new(), pinned: true },
-        )
-    }
-
-    pub(super) fn templates(&self, week: &Week) -> Vec<&'a ShiftTemplate> {
-        let operator = self.directory.operator(self.now.max(week.midnight(0)));
-        let all = operator.into_iter().flat_map(|it| &it.rostering.shift_templates);
-        all.filter(|it| it.staff_group_ids.is_empty() || it.staff_group_ids.contains(&week.staff_group_id))
-            .collect()
+        let runs = named.values().flat_map(|gaps| gaps.chunk_by(|one, next| one.quarter + 1 == next.quarter));
+        let mut shortfalls: Vec<Shortfall> = runs.filter_map(shortfall).collect();
+        shortfalls.sort_by_key(Shortfall::rank);
+        shortfalls
     }
 }
 
-pub(super) fn template_breaks(
-    template: &ShiftTemplate,
-    rules: &trunkline_model::facts::WorkRules,
-) -> Vec<Millis> {
-    match template.breaks.as_slice() {
-        [] => breaks::needed(rules, template.length_ms),
-        own => own.iter().map(|it| it.length_ms).collect(),
-    }
-}
-
-pub(super) fn template_shift(
-    agent_id: &AgentId,
-    from: Timestamp,
-    length: Millis,
-    breaks: &[Millis],
-) -> Shift {
-    let mut shift =
-        Shift { agent_id: agent_id.clone(), from, to: from + length, activities: Vec::new(), pinned: false };
-    breaks::place(&mut shift, breaks);
-    shift
+/// The missing agents' time, and the time without any agent.
+fn spans(gaps: &[Gap]) -> (Millis, Millis) {
+    let span = |count: fn(&Gap) -> i64| Millis(gaps.iter().map(count).sum::<i64>() * QUARTER.0);
+    (span(|it| it.agent_count.into()), span(|it| it.unstaffed.into()))
 }

@@ -1,27 +1,22 @@
 //! States a week as the solver's problem, and turns the solution into shifts.
 //!
-//! The solver chooses shifts whose breaks divide the work evenly. A second pass moves each break to where it is missed least.
+//! The solver chooses shifts whose breaks divide the work evenly. `break_times.rs` then moves the breaks.
 
 use std::collections::{BTreeMap, BTreeSet};
 
 use trunkline_model::facts::WorkRules;
 use trunkline_model::facts::workforce::{RequestStatus, Shift};
 use trunkline_model::vocabulary::{AgentId, Millis, Timestamp};
-use trunkline_solver::{Choice, Demand, OFF, Person, Problem, RUN_LENGTH_MAX, ShiftType};
+use trunkline_solver::{Choice, OFF, Person, Problem, RUN_LENGTH_MAX, ShiftType};
 
+use super::break_times::{PlannedShift, move_breaks};
 use super::check::{AgentLimits, length_problems};
-use super::cover::{count, template_breaks, template_shift};
+use super::extra_shifts::{template_breaks, template_shift};
 use super::planner::SHIFT_COUNT_MAX;
-use super::week::{QUARTER, Week, local};
-use super::{Planner, Rejection, breaks};
+use super::week::{Week, local};
+use super::{Need, Planner, Rejection, demand};
 
-/// The cost of one missing agent in a quarter-hour. The other costs are in proportion to it.
-const SHORT_COST: i32 = 1_000;
-/// Of one agent too many in a quarter-hour.
-const SPARE_COST: i32 = 100;
-/// Of one agent in a quarter-hour without any need.
-const CLOSED_COST: i32 = 500;
-/// Of a minute of the contract that is paid and not worked.
+/// The cost of a minute of the contract that is paid and not worked, in proportion to those of `demand.rs`.
 const IDLE_MINUTE_COST: i32 = 20;
 /// Of a day that differs from the published roster.
 const CHANGE_COST: i32 = 3_000;
@@ -32,8 +27,7 @@ const UNSOCIAL_COST: i32 = 300;
 const TEMPERATURES: (f64, f64) = (2_000.0, 20.0);
 /// So high that the search stays legal. A week has no least hours, so legal rows lead to each other.
 const BROKEN_RULE_COST: f64 = 1e8;
-/// How far a break may move, in quarter-hours.
-const BREAK_PLAY: i64 = 4;
+
 /// The choice that stands for a shift which the solver must keep.
 const KEPT: Choice = 1;
 /// The choices before those of the templates.
@@ -62,11 +56,11 @@ pub struct SolverInput {
 }
 
 impl Planner<'_> {
-    /// The solver's input. `needed` has the quarter-hours of the week and of the next Monday, into which night shifts run.
+    /// The solver's input. `need` has the quarter-hours of the week and of the next Monday, into which night shifts run.
     ///
     /// # Errors
     /// When the staff group has no agents or templates, is too large, or the week is over.
-    pub fn solver_input(&self, week: &Week, needed: &[u32]) -> Result<SolverInput, Rejection> {
+    pub fn solver_input(&self, week: &Week, need: &Need) -> Result<SolverInput, Rejection> {
         let (members, templates) = (self.members(week), self.templates(week));
         let refusals = [
             (week.midnight(7) <= self.now, "the week is over"),
@@ -123,18 +117,19 @@ impl Planner<'_> {
 
         let kept: Vec<Shift> =
             self.roster(week).shifts(true).iter().filter(|it| self.is_kept(it)).cloned().collect();
-        let mut open: Vec<i32> = needed.iter().map(|it| *it as i32).collect();
-        self.neighbours(week).into_iter().chain(&kept).for_each(|it| count(week, &mut open, it, -1));
+        let demand = demand::curves(week, need, self.neighbours(week).into_iter().chain(&kept));
+        let quarter_count = demand[0].len();
         let shift_type = |it: &ShiftOption| {
             let cells = it
                 .shifts
                 .iter()
-                .map(|it| it.on_queue().map(|(from, to)| week.quarters(from, to, needed.len())).collect());
+                .map(|it| it.on_queue().map(|(from, to)| week.quarters(from, to, quarter_count)).collect());
             ShiftType { minutes: minutes(it.shifts[0].work()), cells: cells.collect() }
         };
         let problem = Problem {
             day_count: 7,
-            demand: needed.iter().zip(open).map(|(needed, open)| demand(*needed as i32, open)).collect(),
+            demand,
+            profiles: demand::profiles(need),
             shifts: [ShiftType::off(7), ShiftType::off(7)]
                 .into_iter()
                 .chain(options.iter().map(shift_type))
@@ -157,7 +152,8 @@ impl Planner<'_> {
         };
         for (agent_id, limits) in &limits {
             let rule_set = rule_sets.iter().position(|it| **it == limits.rules).unwrap_or(0);
-            self.add_person(&mut input, agent_id, limits, rule_set, &usable[rule_set]);
+            let profiles = (0..7).map(|day| need.skills.profile(agent_id, week.midnight(day))).collect();
+            self.add_person(&mut input, agent_id, limits, rule_set, &usable[rule_set], profiles);
         }
         Ok(input)
     }
@@ -173,6 +169,7 @@ impl Planner<'_> {
         limits: &AgentLimits,
         rule_set: usize,
         usable: &[bool],
+        profiles: Vec<usize>,
     ) {
         let (week, rules, roster) = (&input.week, &limits.rules, self.roster(&input.week));
         let mut given = self.shifts_around(week, agent_id, true);
@@ -246,6 +243,7 @@ impl Planner<'_> {
         let margin = RUN_LENGTH_MAX as i32;
         input.problem.people.push(Person {
             costs,
+            profiles,
             rest_table: rule_set,
             choice_count_max: vec![7; input.problem.shifts.len()],
             minutes: 0..=(cap - worked).max(0),
@@ -287,53 +285,21 @@ impl SolverInput {
     ) -> Result<(Vec<Shift>, u64), Rejection> {
         let solution = trunkline_solver::solve(&self.problem, seed, move_count, go_on)
             .map_err(|it| Rejection::Unsolvable(self.agents[it.person].0.clone()))?;
-        let (mut unchanged, mut new) = (Vec::new(), Vec::new());
+        let mut planned = Vec::new();
         for (person, (row, (agent_id, rules))) in solution.rows.iter().zip(&self.agents).enumerate() {
             for (day, choice) in row.iter().enumerate().filter(|(_, choice)| **choice > KEPT) {
                 let option = &self.options[usize::from(*choice) - TEMPLATE_OFFSET].shifts[day];
-                match self.reusable.get(&(person, day)).filter(|it| it.0 == *choice) {
-                    Some((_, published)) => unchanged.push(published.clone()),
-                    None => new.push((Shift { agent_id: agent_id.clone(), ..option.clone() }, rules)),
-                }
+                let (shift, rules) = match self.reusable.get(&(person, day)).filter(|it| it.0 == *choice) {
+                    Some((_, published)) => (published.clone(), None),
+                    None => (Shift { agent_id: agent_id.clone(), ..option.clone() }, Some(rules)),
+                };
+                let curves = &self.problem.profiles[self.problem.people[person].profiles[day]];
+                planned.push(PlannedShift { shift, curves, rules });
             }
         }
-        let mut present = vec![0; self.problem.demand.len()];
-        unchanged
-            .iter()
-            .chain(new.iter().map(|it| &it.0))
-            .for_each(|it| count(&self.week, &mut present, it, 1));
-        for (shift, rules) in &mut new {
-            self.move_breaks(shift, rules, &mut present);
-        }
-        let shifts = self.kept.iter().cloned().chain(unchanged).chain(new.into_iter().map(|it| it.0));
+        move_breaks(&self.week, &self.problem.demand, &mut planned);
+        let shifts = self.kept.iter().cloned().chain(planned.into_iter().map(|it| it.shift));
         Ok((shifts.collect(), solution.move_count))
-    }
-
-    fn move_breaks(&self, shift: &mut Shift, rules: &WorkRules, present: &mut [i32]) {
-        count(&self.week, present, shift, -1);
-        for nth in 0..shift.activities.len() {
-            let planned = shift.activities[nth];
-            let earliest = nth.checked_sub(1).map_or(shift.from, |it| shift.activities[it].to);
-            let latest = shift.activities.get(nth + 1).map_or(shift.to, |it| it.from);
-            let saving = |from: Timestamp, to: Timestamp| -> i64 {
-                self.week
-                    .quarters(from, to, present.len())
-                    .map(|it| self.problem.demand[it].marginal(present[it]))
-                    .sum()
-            };
-            let mut best = (saving(planned.from, planned.to), planned);
-            for step in (1..=BREAK_PLAY).flat_map(|it| [it, -it]).map(|it| Millis(it * QUARTER.0)) {
-                let (from, to) = (planned.from + step, planned.to + step);
-                // Half an hour of work stays on each side.
-                let apart = earliest + QUARTER < from && to + QUARTER < latest;
-                (shift.activities[nth].from, shift.activities[nth].to) = (from, to);
-                if apart && saving(from, to) > best.0 && breaks::problem(rules, shift).is_none() {
-                    best = (saving(from, to), shift.activities[nth]);
-                }
-            }
-            shift.activities[nth] = best.1;
-        }
-        count(&self.week, present, shift, 1);
     }
 }
 
@@ -344,17 +310,6 @@ fn minutes(span: Millis) -> i32 {
 /// Whether the middle of a shift is between 22:00 and 06:00.
 fn at_night(week: &Week, shift: &Shift) -> bool {
     !(6..22).contains(&local(&week.zone, shift.from + Millis(shift.to.since(shift.from).0 / 2)).hour())
-}
-
-/// `open` is what remains of `needed` after the shifts that are given. The slopes make a miss cost by its share of the need.
-fn demand(needed: i32, open: i32) -> Demand {
-    Demand {
-        count: open,
-        under: SHORT_COST,
-        under_slope: (2 * SHORT_COST / needed.max(1)).max(1),
-        over: if needed == 0 { CLOSED_COST } else { SPARE_COST },
-        over_slope: (3 * SPARE_COST / (needed + 1)).max(1),
-    }
 }
 
 /// Rest goes by instants, so the night of a clock change has a table of its own.

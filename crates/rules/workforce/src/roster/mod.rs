@@ -4,17 +4,21 @@
 //! |---|---|
 //! | the fold; the days of a week | `fold.rs`; `week.rs` |
 //! | the hard rules; the breaks of a shift | `check.rs`; `breaks.rs` |
-//! | a planner's changes; leave and swaps; shortfalls | `planner.rs`; `requests.rs`; `cover.rs` |
-//! | the solver's input and output | `draft.rs` |
+//! | a planner's changes; leave and swaps | `planner.rs`; `requests.rs` |
+//! | cover and shortfalls by skill; the agents who could close one | `cover.rs`; `extra_shifts.rs` |
+//! | the solver's input and output; the cost of missing the need; where breaks go | `draft.rs`; `demand.rs`; `break_times.rs` |
 //! | spreadsheets; calendar feeds | `sheet.rs`; `calendar.rs` |
 //! | adherence and conformance | `adherence.rs` |
 
 pub mod adherence;
+mod break_times;
 mod breaks;
 pub mod calendar;
 mod check;
 mod cover;
+mod demand;
 mod draft;
+mod extra_shifts;
 mod fold;
 mod planner;
 mod records;
@@ -27,7 +31,7 @@ mod tests;
 mod week;
 
 pub use check::{Rule, Violation};
-pub use cover::Shortfall;
+pub use cover::{Cover, Need, Shortfall};
 pub use draft::SolverInput;
 pub(crate) use fold::fold;
 pub use planner::Planner;

@@ -90,6 +90,20 @@ impl SwapTerms {
         }
     }
 
+    /// The shifts that it removes, and those that it adds, in the same order.
+    pub(super) fn changes(&self) -> (Vec<Shift>, Vec<Shift>) {
+        match self {
+            Self::Extra { shift, .. } => (Vec::new(), vec![shift.clone()]),
+            Self::Exchange { given, other_agent_id, taken } => {
+                // Pinned, so that the solver does not undo what the two agreed on.
+                let handed = |(shift, taker): (&Shift, &AgentId)| {
+                    (shift.clone(), Shift { agent_id: taker.clone(), pinned: true, ..shift.clone() })
+                };
+                std::iter::once(given).chain(taken).zip([other_agent_id, &given.agent_id]).map(handed).unzip()
+            }
+        }
+    }
+
     pub fn addressee(&self) -> &AgentId {
         match self {
             Self::Exchange { other_agent_id, .. } => other_agent_id,

@@ -1,6 +1,6 @@
 //! Why a change of a roster is refused.
 
-use trunkline_model::vocabulary::{AgentId, StaffGroupId};
+use trunkline_model::vocabulary::{AgentId, QueueId, StaffGroupId};
 
 use super::Violation;
 
@@ -11,6 +11,8 @@ pub enum Rejection {
     UnknownStaffGroup(StaffGroupId),
     #[error("there is no agent {0}")]
     UnknownAgent(AgentId),
+    #[error("the staff group has no queue {0}")]
+    UnknownQueue(QueueId),
     #[error("there is no such request")]
     UnknownRequest,
     #[error("{0}")]

@@ -12,7 +12,8 @@ use trunkline_model::facts::workforce::{RequestStatus, Shift, WorkforceFact};
 use trunkline_model::vocabulary::{AbsenceId, AgentId, Millis, SwapId, Timestamp};
 
 use super::week::{DAY, Week, instant, plausible};
-use super::{Absence, Planner, Rejection, Swap, SwapTerms, Violation};
+use super::{Absence, Cover, Need, Planner, Rejection, Rule, Shortfall, Swap, SwapTerms, Violation};
+use crate::skills::Eligibility;
 
 /// The most open requests of one kind that an agent may have.
 const OPEN_COUNT_MAX: usize = 50;
@@ -133,7 +134,8 @@ impl<'a> Planner<'a> {
         }])
     }
 
-    /// The colleagues who could take a shift, each with the shift that they would give. Shifts of the same day come first.
+    /// The colleagues who could take a shift, each with the shift that they would give. Shifts of the same day come first. No
+    /// option causes or deepens a shortfall of `need`, which is that of the shift's week.
     ///
     /// # Errors
     /// When the shift is gone.
@@ -141,6 +143,7 @@ impl<'a> Planner<'a> {
         &self,
         agent_id: &AgentId,
         from: Timestamp,
+        need: &Need,
     ) -> Result<Vec<(&'a AgentId, Option<&Shift>)>, Rejection> {
         let (week, given) = self.published(agent_id, from)?;
         let day = week.day_of(from);
@@ -158,13 +161,15 @@ impl<'a> Planner<'a> {
         options.sort_by_key(|(_, taken)| {
             taken.map(|it| (week.day_of(it.from) != day, it.from)).unwrap_or((false, Timestamp(i64::MAX)))
         });
+        let cover = self.cover(&week, need, false);
         let legal = |(other_id, taken): &(&AgentId, Option<&Shift>)| {
             let terms = SwapTerms::Exchange {
                 given: given.clone(),
                 other_agent_id: (*other_id).clone(),
                 taken: taken.cloned(),
             };
-            self.carry_out(&terms, "").is_ok()
+            let (removed, added) = terms.changes();
+            self.carry_out(&terms, "").is_ok() && cover.shortfall_after(&removed, &added).is_none()
         };
         Ok(options.into_iter().filter(legal).take(OPTION_COUNT_MAX).collect())
     }
@@ -282,6 +287,26 @@ impl<'a> Planner<'a> {
         }
     }
 
+    /// The worst shortfall that leave or a swap would cause or deepen in a week. `cover` is that of its published roster.
+    pub fn request_shortfall(
+        &self,
+        week: &Week,
+        cover: &Cover<'_>,
+        request_id: &RequestId,
+    ) -> Option<Shortfall> {
+        let (removed, added) = match request_id {
+            RequestId::Swap(swap_id) => self.rosters.swap(swap_id)?.terms.changes(),
+            RequestId::Absence(absence_id) => {
+                let Absence { agent_id, from, to, .. } = self.rosters.absence(absence_id)?;
+                let shifts = self.roster(week).shifts_of(&agent_id, false);
+                (shifts.filter(|it| it.from < to && from < it.to).cloned().collect(), Vec::new())
+            }
+        };
+        // A swap whose shift is gone, or in another week, changes nothing here.
+        let published = removed.iter().all(|it| self.roster(week).published.contains(it));
+        cover.shortfall_after(&removed, &added).filter(|_| published)
+    }
+
     fn absence(&self, agent_id: &AgentId, absence_id: &AbsenceId) -> Result<Absence, Rejection> {
         self.rosters
             .absence(absence_id)
@@ -319,7 +344,11 @@ impl<'a> Planner<'a> {
         std::iter::once(decided).chain(removals).collect()
     }
 
-    fn published(&self, agent_id: &AgentId, from: Timestamp) -> Result<(Week, &Shift), Rejection> {
+    /// An agent's published shift that is not over, and its week.
+    ///
+    /// # Errors
+    /// When no such shift starts at `from`.
+    pub fn published(&self, agent_id: &AgentId, from: Timestamp) -> Result<(Week, &Shift), Rejection> {
         let mut coming = self.rosters.shifts_of(agent_id, self.now, Timestamp(i64::MAX));
         let version =
             coming.find(|it| it.shift.from == from).ok_or_else(|| Rejection::ShiftGone(agent_id.clone()))?;
@@ -328,30 +357,20 @@ impl<'a> Planner<'a> {
 
     /// The change of the published roster that a swap makes.
     fn carry_out(&self, terms: &SwapTerms, author: &str) -> Result<WorkforceFact, Rejection> {
-        let (week, removed, added) = match terms {
+        let (removed, added) = terms.changes();
+        let week = match terms {
             SwapTerms::Extra { shift, .. } if shift.to <= self.now => {
                 return Err(Rejection::NotPossible("the shift is over"));
             }
-            SwapTerms::Extra { staff_group_id, shift } => {
-                (self.week_at(staff_group_id, shift.from)?, Vec::new(), vec![shift.clone()])
-            }
-            SwapTerms::Exchange { given, other_agent_id, taken } => {
-                let week = self.published(&given.agent_id, given.from)?.0;
-                let removed: Vec<Shift> = std::iter::once(given).chain(taken).cloned().collect();
-                if let Some(gone) = removed.iter().find(|it| !self.roster(&week).published.contains(*it)) {
-                    return Err(Rejection::ShiftGone(gone.agent_id.clone()));
-                }
-                if removed.iter().any(|it| it.from <= self.now) {
-                    return Err(Rejection::NotPossible("a shift that has begun cannot be swapped"));
-                }
-                // Pinned, so that the solver does not undo what the two agreed on.
-                let takers = removed.iter().zip([other_agent_id, &given.agent_id]);
-                let added = takers
-                    .map(|(shift, taker)| Shift { agent_id: taker.clone(), pinned: true, ..shift.clone() })
-                    .collect();
-                (week, removed, added)
-            }
+            SwapTerms::Extra { staff_group_id, shift } => self.week_at(staff_group_id, shift.from)?,
+            SwapTerms::Exchange { given, .. } => self.published(&given.agent_id, given.from)?.0,
         };
+        if let Some(gone) = removed.iter().find(|it| !self.roster(&week).published.contains(*it)) {
+            return Err(Rejection::ShiftGone(gone.agent_id.clone()));
+        }
+        if removed.iter().any(|it| it.from <= self.now) {
+            return Err(Rejection::NotPossible("a shift that has begun cannot be swapped"));
+        }
         let mut agents = vec![&terms.shift().agent_id, terms.addressee()];
         agents.dedup();
         let mut violations = Vec::new();
@@ -360,11 +379,34 @@ impl<'a> Planner<'a> {
                 [&removed, &added].map(|shifts| shifts.iter().find(|it| it.agent_id == *agent_id));
             violations.extend(self.new_violations(&week, false, agent_id, removed, added));
         }
+        violations.extend(
+            removed.iter().zip(&added).filter_map(|(old, new)| self.skill_violation(&week, old, new)),
+        );
         if violations.is_empty() {
             Ok(published_change(&week, removed, added, author))
         } else {
             Err(Rejection::RulesBroken(violations))
         }
+    }
+
+    /// The agent who takes over a shift must be able to do some of its work.
+    fn skill_violation(&self, week: &Week, old: &Shift, new: &Shift) -> Option<Violation> {
+        let day = week.day_of(old.from);
+        let eligibility = Eligibility::new(
+            self.directory,
+            self.now,
+            &week.staff_group_id,
+            week.midnight(day)..week.midnight(day + 1),
+        );
+        let [giver, taker] = [old, new].map(|it| eligibility.served(&it.agent_id));
+        let apart = giver.contains(&true) && !giver.iter().zip(taker).any(|(giver, taker)| *giver && taker);
+        apart.then(|| Violation {
+            agent_id: new.agent_id.clone(),
+            from: new.from,
+            date: week.date(day),
+            rule: Rule::Skills,
+            detail: "the two agents serve no queue in common".to_owned(),
+        })
     }
 }
 

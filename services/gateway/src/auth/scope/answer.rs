@@ -20,7 +20,8 @@ pub(super) const OWNERS: [(&str, IdKind); 4] = [
     ("staff_group_id", IdKind::StaffGroup),
 ];
 /// What a staff group's forecast reveals. Less the own companies' part, it is the forecast of the others.
-const NEED_FIELDS: [&str; 4] = ["needed_count", "need_problem", "shortfalls", "shortfall"];
+const NEED_FIELDS: [&str; 6] =
+    ["needed_count", "missing_count", "need_problem", "shortfalls", "shortfall_count", "shortfall"];
 
 /// What a principal gets of the answers to an admitted request.
 #[derive(Debug, Clone)]
@@ -94,6 +95,9 @@ impl AnswerFilter {
     pub(super) fn filter(&self, message: &mut DynamicMessage, call_covered: bool) {
         let descriptor = message.descriptor();
         if let Self::Supervisor { scope, shared_staff_group, .. } = self {
+            if *shared_staff_group {
+                NEED_FIELDS.into_iter().for_each(|it| message.clear_field_by_name(it));
+            }
             // A contact is shown whole or not at all, and so is the supervisor's own agent.
             if descriptor.name() == "ContactRecord" || scope.is_own_agent(&text(message, "agent_id")) {
                 return;
@@ -101,9 +105,6 @@ impl AnswerFilter {
             if descriptor.name() == "AgentCall" && !call_covered {
                 let hidden = descriptor.fields().filter(|it| !matches!(it.name(), "phase" | "since_ms"));
                 hidden.for_each(|it| message.clear_field(&it));
-            }
-            if *shared_staff_group {
-                NEED_FIELDS.into_iter().for_each(|it| message.clear_field_by_name(it));
             }
         }
         let (mut hidden, mut shortened) = (Vec::new(), false);
@@ -181,6 +182,12 @@ impl AnswerFilter {
             }
             // With the idle time, the rest of the wall clock would be the work for other companies.
             "TimesheetLine" if shared_agent() && text(row, "activity") == "idle" => false,
+            // A skill sums up its queues, and may be named after them.
+            "SkillCover" => {
+                let queue_ids = row.get_field_by_name("queue_ids");
+                let queue_ids = queue_ids.as_ref().and_then(|it| it.as_list()).unwrap_or_default();
+                queue_ids.iter().filter_map(Value::as_str).all(|it| scope.covers(it))
+            }
             "DisplayName" => {
                 judge("company_id", IdKind::Company).unwrap_or_else(|| scope.covers(&text(row, "id")))
             }

@@ -201,8 +201,11 @@ fn answers_lose_the_agents_queues_and_contacts_of_others() {
         ("dialler.v1.TakePreviewResponse", json!({"lead": boreal}), json!({})),
         (
             "workforce.v1.GetWeekRosterResponse",
-            json!({"shifts": [anna, bert], "neededCount": [3]}),
-            json!({"shifts": [anna]}),
+            json!({"shifts": [anna, bert], "neededCount": [3], "missingCount": [1], "shortfallCount": 1, "skills": [
+                {"name": "Orders", "queueIds": ["que_orders"], "neededCount": [2]},
+                {"name": "Orders, Loans", "queueIds": ["que_orders", "que_loans"]},
+            ]}),
+            json!({"shifts": [anna], "skills": [{"name": "Orders", "queueIds": ["que_orders"]}]}),
         ),
         (
             "routing.v1.WatchQueuesResponse",

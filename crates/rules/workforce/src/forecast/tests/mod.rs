@@ -252,6 +252,7 @@ fn staffed(volume: &[f64], work_secs: f64, deadline: Option<Millis>) -> StaffedQ
     let definition = ServiceLevel { threshold_ms: Millis::from_secs(20), ..ServiceLevel::DEFAULT };
     let (work_ms, open) = (vec![work_secs * 1_000.0; volume.len()], vec![true; volume.len()]);
     StaffedQueue {
+        queue_id: id("que_travel"),
         volume: volume.to_vec(),
         work_ms,
         open,

@@ -1,7 +1,7 @@
 use trunkline_model::facts::WorkRules;
 use trunkline_model::facts::workforce::Shift;
 use trunkline_model::samples::id;
-use trunkline_model::vocabulary::Millis;
+use trunkline_model::vocabulary::{Millis, Timestamp};
 
 use super::{Centre, HOUR, germany};
 use crate::roster::{QUARTER, Rule, Week};
@@ -16,11 +16,24 @@ fn need(week: &Week, agent_count: u32) -> Vec<u32> {
 
 fn solve(centre: &mut Centre, needed: &[u32], seed: u64) -> Vec<Shift> {
     let week = centre.week();
-    let (shifts, _) =
-        centre.planner().solver_input(&week, needed).unwrap().solve(seed, 100_000, |_| true).unwrap();
+    let (shifts, _) = centre
+        .planner()
+        .solver_input(&week, &centre.need(&week, needed))
+        .unwrap()
+        .solve(seed, 100_000, |_| true)
+        .unwrap();
     centre.draft(&week, shifts.clone());
     assert_eq!(centre.planner().violations(&week, true), []);
     shifts
+}
+
+/// The rule that binds when one agent more than all is needed at an instant.
+fn binding_rule(centre: &Centre, draft: bool, at: Timestamp) -> Option<Rule> {
+    let (planner, week) = (centre.planner(), centre.week());
+    let mut counts = vec![0; (at.since(week.midnight(0)).0 / QUARTER.0) as usize];
+    counts.push(4);
+    let need = centre.need(&week, &counts);
+    planner.binding_rule(&week, draft, &need.skills, &planner.cover(&week, &need, draft).shortfalls()[0])
 }
 
 #[test]
@@ -42,7 +55,7 @@ fn a_draft_keeps_rules_leave_and_pinned_shifts_and_names_what_binds() {
     assert!(shifts.contains(&pinned[0]));
     let work = |agent: &str| centre.planner().hours(&week, &id(agent), true).0;
     assert_eq!((work("agt_anna"), work("agt_ben")), (Millis(40 * HOUR), Millis(24 * HOUR)));
-    assert_eq!(centre.planner().binding_rule(&week, true, week.at(2, 180)), Some(Rule::Templates));
+    assert_eq!(binding_rule(&centre, true, week.at(2, 180)), Some(Rule::Templates));
     assert_eq!(shifts, solve(&mut centre, &need(&week, 3), 1));
 }
 
@@ -53,9 +66,9 @@ fn contract_hours_are_named_when_they_leave_demand_uncovered() {
     let rows = ["anna", "ben", "cleo"]
         .map(|name| [22, 23, 24, 25, 26].map(|day| format!("{name},{day},08:00,16:30")).join("|"));
     centre.publish(&week, &rows.join("|"));
-    let rule = |day| centre.planner().binding_rule(&week, false, week.at(day, 720));
+    let rule = |day| binding_rule(&centre, false, week.at(day, 720));
     assert_eq!((rule(5), rule(2)), (Some(Rule::ContractHours), Some(Rule::Overlap)));
-    assert_eq!(Centre::new(germany()).planner().binding_rule(&week, false, week.at(5, 720)), None);
+    assert_eq!(binding_rule(&Centre::new(germany()), false, week.at(5, 720)), None);
 }
 
 #[test]
@@ -74,7 +87,7 @@ fn breaks_of_equal_shifts_are_staggered() {
     let week = centre.week();
     let needed: Vec<u32> = (0..764).map(|quarter| if (32..66).contains(&quarter) { 3 } else { 0 }).collect();
     assert_eq!(solve(&mut centre, &needed, 1).len(), 3);
-    assert_eq!(centre.planner().scheduled(&week, true)[36..62].iter().min(), Some(&2));
+    assert_eq!(centre.scheduled(&week, true)[36..62].iter().min(), Some(&2));
 }
 
 #[test]
@@ -91,10 +104,10 @@ fn a_week_for_a_thousand_agents_is_legal_and_covers_a_need_that_their_hours_just
         let first = (week.at(day, 360).since(week.midnight(0)).0 / QUARTER.0) as usize;
         (0..64).for_each(|quarter| needed[first + quarter] = profile[quarter / 4] * percent / 100);
     }
-    let input = centre.planner().solver_input(&week, &needed).unwrap();
+    let input = centre.planner().solver_input(&week, &centre.need(&week, &needed)).unwrap();
     centre.draft(&week, input.solve(1, input.move_count(), |_| true).unwrap().0);
     assert_eq!(centre.planner().violations(&week, true), []);
-    let scheduled = centre.planner().scheduled(&week, true);
+    let scheduled = centre.scheduled(&week, true);
     let missing: u32 =
         needed.iter().zip(scheduled).map(|(needed, scheduled)| needed.saturating_sub(scheduled as u32)).sum();
     assert!(missing * 50 < needed.iter().sum(), "{missing} quarter-hours are uncovered");

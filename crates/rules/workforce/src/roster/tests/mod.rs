@@ -4,6 +4,7 @@ mod adherence;
 mod draft;
 mod requests;
 mod rules;
+mod skills;
 
 use std::collections::BTreeMap;
 
@@ -17,7 +18,7 @@ use trunkline_model::samples::{self, id, revision};
 use trunkline_model::vocabulary::{Millis, Timestamp};
 
 use super::sheet::{self, SheetRow};
-use super::{Planner, Rejection, Week};
+use super::{Need, Planner, Rejection, Week};
 
 const HOUR: i64 = 3_600_000;
 
@@ -82,6 +83,15 @@ impl Centre {
 
     fn week(&self) -> Week {
         self.week_of("2027-03-24")
+    }
+
+    /// The need of a staff group with one skill.
+    fn need(&self, week: &Week, counts: &[u32]) -> Need {
+        Need { skills: self.planner().skills(week), counts: vec![counts.to_vec()] }
+    }
+
+    fn scheduled(&self, week: &Week, draft: bool) -> Vec<i32> {
+        self.planner().cover(week, &self.need(week, &[]), draft).scheduled
     }
 
     fn fold(&mut self, facts: impl IntoIterator<Item = WorkforceFact>) {

@@ -31,8 +31,12 @@ fn a_swap_needs_the_colleague_and_a_planner_and_reaches_an_open_draft() {
     let (early, late) = (week.at(1, 360), week.at(1, 840));
     run(&mut centre, |it| Ok(vec![it.change(&week, &[], Vec::new(), String::new())?])).unwrap();
     let planner = centre.planner();
-    let options: Vec<_> =
-        planner.swap_options(&anna, early).unwrap().iter().map(|it| (it.0.clone(), it.1.is_some())).collect();
+    let options: Vec<_> = planner
+        .swap_options(&anna, early, &centre.need(&week, &[]))
+        .unwrap()
+        .iter()
+        .map(|it| (it.0.clone(), it.1.is_some()))
+        .collect();
     assert_eq!(options, [(ben.clone(), true), (cleo.clone(), true)]);
     let tired = planner.request_swap(id("swp_one"), (&anna, early), (&cleo, None), "");
     assert!(
@@ -60,11 +64,11 @@ fn approved_leave_removes_shifts_and_ends_a_swap_of_them() {
     run(&mut centre, |it| it.request_swap(id("swp_one"), (&anna, early), (&ben, Some(late)), "")).unwrap();
     run(&mut centre, |it| it.request_leave(id("abs_one"), &anna, dates, false, "")).unwrap();
     assert!(run(&mut centre, |it| it.request_leave(id("abs_two"), &anna, dates, false, "")).is_err());
+    let (need, leave) = (centre.need(&week, &[1; 668]), RequestId::Absence(id("abs_one")));
     let short =
-        centre.planner().shortfall_without(&week, &[1; 668], &anna, week.midnight(1), week.midnight(3));
+        centre.planner().request_shortfall(&week, &centre.planner().cover(&week, &need, false), &leave);
     assert_eq!(short.map(|it| (it.from, it.to, it.agent_count)), Some((early, week.at(1, 600), 1)));
 
-    let leave = RequestId::Absence(id("abs_one"));
     assert_eq!(run(&mut centre, |it| it.decide(&ben, &leave, true, "")), Err(Rejection::UnknownRequest));
     run(&mut centre, |it| it.decide(&anna, &leave, true, "")).unwrap();
     assert_eq!(centre.planner().roster(&week).shifts_of(&anna, false).count(), 0);
@@ -77,9 +81,9 @@ fn an_extra_shift_goes_to_agents_who_are_free_and_rested_and_counts_once_accepte
     let (mut centre, [anna, _, cleo]) = (centre(), agents());
     let week = centre.week();
     let span = (week.at(2, 480), week.at(2, 660));
-    assert_eq!(centre.planner().candidates(&week, span.0, span.1).unwrap(), [&anna, &cleo]);
+    assert_eq!(centre.planner().candidates(&week, span, &[]).unwrap(), [&anna, &cleo]);
     run(&mut centre, |it| Ok(vec![it.offer(id("swp_one"), &week, &cleo, span, "")?])).unwrap();
-    let scheduled = |centre: &Centre| centre.planner().scheduled(&week, false)[2 * 96 + 32];
+    let scheduled = |centre: &Centre| centre.scheduled(&week, false)[2 * 96 + 32];
     assert_eq!(scheduled(&centre), 0);
     run(&mut centre, |it| it.answer(&cleo, &RequestId::Swap(id("swp_one")), true, "")).unwrap();
     assert_eq!(scheduled(&centre), 1);

@@ -111,7 +111,7 @@ fn a_night_shift_over_a_clock_change_is_as_long_as_its_instants() {
         let week = centre.week_of(date);
         let shift = &centre.shifts(&week, &format!("anna,{date},22:00,06:00")).unwrap()[0];
         assert_eq!(
-            (centre.planner().scheduled(&week, true).len(), shift.to.since(shift.from)),
+            (centre.scheduled(&week, true).len(), shift.to.since(shift.from)),
             (quarter_count, Millis(hours * HOUR))
         );
     }
