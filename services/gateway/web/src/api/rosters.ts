@@ -1,6 +1,6 @@
 /** Rosters, the requests of agents, and adherence. */
 
-import { queryOptions, useQueryClient } from '@tanstack/react-query';
+import { queryOptions, skipToken, useQueryClient } from '@tanstack/react-query';
 
 import { api, body } from './client';
 import { unlessAbsent } from './problem';
@@ -11,6 +11,7 @@ export type Roster = Schemas['trunkline.workforce.v1.GetWeekRosterResponse'];
 export type Shift = Schemas['trunkline.workforce.v1.Shift'];
 export type Activity = Schemas['trunkline.workforce.v1.PlannedActivity'];
 export type Shortfall = Schemas['trunkline.workforce.v1.Shortfall'];
+export type SkillCover = Schemas['trunkline.workforce.v1.SkillCover'];
 export type ShiftRequest = Schemas['trunkline.workforce.v1.ShiftRequest'];
 export type Adherence = Schemas['trunkline.workforce.v1.AgentAdherence'];
 export type AdherenceException = Schemas['trunkline.workforce.v1.AdherenceException'];
@@ -21,6 +22,9 @@ export interface Week {
   staff_group_id: string;
   week: string;
 }
+
+/** The shortfalls of a week: all, or those of one skill. */
+export type Shortfalls = Pick<Roster, 'shortfalls' | 'shortfallCount'> & { skill?: SkillCover };
 
 const WEEK = '/v1/staff-groups/{staff_group_id}/rosters/{week}';
 
@@ -41,6 +45,24 @@ export const weekQuery = (path: Week, published = false) =>
     refetchInterval: (query) => (query.state.data?.solver?.running ? 1000 : 30_000),
   });
 
+/** The shortfalls that include a skill. They are read again when the roster's cover changes, so they need no polling. */
+export function skillShortfallsQuery(path: Week, published: boolean, roster?: Roster, skill?: SkillCover) {
+  const scope = `${path.staff_group_id} ${path.week} ${published}`;
+  return queryOptions({
+    queryKey: ['rosters', 'shortfalls', scope, skill, roster?.missingCount, roster?.shortfalls],
+    queryFn: skill
+      ? async ({ signal }): Promise<Shortfalls> => {
+          const params = { path, query: { published, queueId: skill.queueIds[0] ?? '' } };
+          const { shortfalls, shortfallCount } = await body(api.GET(WEEK, { params, signal }));
+          return { shortfalls, shortfallCount, skill };
+        }
+      : skipToken,
+    // The last answer stays while the next one loads, unless it is of another roster.
+    placeholderData: (last, query) => (skill && query?.queryKey[2] === scope ? last : undefined),
+    refetchInterval: (query) => query.state.status === 'error' && 30_000,
+  });
+}
+
 export const volumesQuery = ({ staff_group_id, week }: Week) =>
   queryOptions({
     queryKey: ['rosterVolumes', staff_group_id, week],
@@ -54,13 +76,20 @@ export const volumesQuery = ({ staff_group_id, week }: Week) =>
 /** The roster played through the router. It is played again when its cover changes. */
 export const levelsQuery = ({ staff_group_id, week }: Week, roster: Roster) =>
   queryOptions({
-    queryKey: ['rosterLevels', staff_group_id, week, roster.drafted, roster.scheduledCount],
+    queryKey: [
+      'rosterLevels',
+      staff_group_id,
+      week,
+      roster.drafted,
+      [roster, ...roster.skills].map((it) => it.scheduledCount),
+    ],
     queryFn: async ({ signal }) => {
       const scenario = { date: week, dayCount: 7, drafted: roster.drafted, runCount: 1 };
       const rest = { skillChanges: [], extraShifts: [], absentAgentIds: [], volumeBasisPoints: 0 };
       const request = { params: { path: { staff_group_id } }, body: { scenario: { ...scenario, ...rest } }, signal };
       const { comparison } = await body(api.POST('/v1/staff-groups/{staff_group_id}:runWhatIf', request));
-      return (comparison?.scenario ?? comparison?.baseline)?.days ?? [];
+      const { days = [], skills = [] } = comparison?.scenario ?? comparison?.baseline ?? {};
+      return { days, skills };
     },
     enabled: roster.shifts.length > 0 && roster.neededCount.length > 0,
     staleTime: 600_000,
@@ -83,7 +112,7 @@ export const startSolver = (path: Week, seedNumber: string) =>
 
 export const stopSolver = (path: Week) => body(api.DELETE(`${WEEK}/solver`, { params: { path } }));
 
-export const candidatesQuery = (staff_group_id: string, query: { fromMs: string; toMs: string }) =>
+export const candidatesQuery = (staff_group_id: string, query: { fromMs: string; toMs: string; queueIds: string[] }) =>
   queryOptions({
     queryKey: ['rosters', 'cover', staff_group_id, query],
     queryFn: ({ signal }) =>

@@ -1504,8 +1504,8 @@ export interface paths {
             cookie?: never;
         };
         /**
-         * Lists the swaps of a shift that break no rule.
-         * @description Lists the swaps of a shift that break no rule.
+         * Lists the swaps of a shift that break no rule and leave no skill shorter of agents.
+         * @description Lists the swaps of a shift that break no rule and leave no skill shorter of agents.
          */
         get: operations["ListSwapOptions"];
         put?: never;
@@ -7396,8 +7396,8 @@ export interface paths {
         get?: never;
         put?: never;
         /**
-         * Plays the published roster and a scenario with the same contacts, and returns the service of each company.
-         * @description Plays the published roster and a scenario with the same contacts, and returns the service of each company.
+         * Plays the published roster and a scenario with the same contacts, and returns the service of each company, skill and queue.
+         * @description Plays the published roster and a scenario with the same contacts, and returns the service of each company, skill and queue.
          */
         post: operations["RunWhatIf"];
         delete?: never;
@@ -19216,12 +19216,14 @@ export interface components {
             leave: components["schemas"]["trunkline.workforce.v1.LeaveSpan"][];
             /** @description Unix times of the eight midnights from Monday to Monday. */
             midnightMs: string[];
+            /** @description The fewest further agents that would cover every skill in each quarter-hour; empty without a forecast. */
+            missingCount: number[];
             /**
              * Format: uint64
              * @description The moves that it tried; zero for a draft by hand.
              */
             moveCount: string;
-            /** @description The agents needed in each; empty without a forecast. */
+            /** @description The agents needed in each; empty without a forecast. The needs of skills that share no agents add up. */
             neededCount: number[];
             /** @description Why there is no forecast. */
             needProblem: string;
@@ -19239,8 +19241,12 @@ export interface components {
             seedNumber: string;
             /** @description The shifts that start in the week. */
             shifts: components["schemas"]["trunkline.workforce.v1.Shift"][];
-            /** @description The ten largest shortfalls that are not over, largest first. */
+            /** @description The shortfalls in all, with those that are not listed. */
+            shortfallCount: number;
+            /** @description The ten worst shortfalls that are not over: first those with an hour or more without an agent, then by missing time. */
             shortfalls: components["schemas"]["trunkline.workforce.v1.Shortfall"][];
+            /** @description The skills of the staff group. */
+            skills: components["schemas"]["trunkline.workforce.v1.SkillCover"][];
             /** @description The solver's run for this week, if any. */
             solver?: components["schemas"]["trunkline.workforce.v1.SolverStatus"];
             /** @description The IANA time zone of days and weeks. */
@@ -19676,7 +19682,7 @@ export interface components {
              * @description The rule.
              * @enum {string}
              */
-            rule: "ROSTER_RULE_UNSPECIFIED" | "ROSTER_RULE_OVERLAP" | "ROSTER_RULE_REST" | "ROSTER_RULE_DAY_HOURS" | "ROSTER_RULE_WEEK_HOURS" | "ROSTER_RULE_CONTRACT_HOURS" | "ROSTER_RULE_WORK_DAYS" | "ROSTER_RULE_DAYS_OFF" | "ROSTER_RULE_WEEKENDS" | "ROSTER_RULE_BREAKS" | "ROSTER_RULE_ABSENCE" | "ROSTER_RULE_CERTIFICATION" | "ROSTER_RULE_MEMBERSHIP" | "ROSTER_RULE_TEMPLATES";
+            rule: "ROSTER_RULE_UNSPECIFIED" | "ROSTER_RULE_OVERLAP" | "ROSTER_RULE_REST" | "ROSTER_RULE_DAY_HOURS" | "ROSTER_RULE_WEEK_HOURS" | "ROSTER_RULE_CONTRACT_HOURS" | "ROSTER_RULE_WORK_DAYS" | "ROSTER_RULE_DAYS_OFF" | "ROSTER_RULE_WEEKENDS" | "ROSTER_RULE_BREAKS" | "ROSTER_RULE_ABSENCE" | "ROSTER_RULE_CERTIFICATION" | "ROSTER_RULE_MEMBERSHIP" | "ROSTER_RULE_TEMPLATES" | "ROSTER_RULE_SKILLS";
         };
         /** @description Asks what a scenario changes. */
         "trunkline.workforce.v1.RunWhatIfRequest": {
@@ -19738,7 +19744,7 @@ export interface components {
             kind: "SHIFT_REQUEST_KIND_UNSPECIFIED" | "SHIFT_REQUEST_KIND_LEAVE" | "SHIFT_REQUEST_KIND_SWAP" | "SHIFT_REQUEST_KIND_OFFER";
             /** @description The request, `abs_…` or `swp_…`. */
             requestId: string;
-            /** @description For planners: the largest shortfall that leave would cause or deepen. */
+            /** @description For planners: the worst shortfall that the leave or the swap would cause or deepen. */
             shortfall?: components["schemas"]["trunkline.workforce.v1.Shortfall"];
             /**
              * @description Its status.
@@ -19762,16 +19768,25 @@ export interface components {
              * @description Unix time of the start.
              */
             fromMs: string;
+            /** @description The queues of these skills, `que_…`. */
+            queueIds: string[];
             /**
              * @description The rule that keeps most agents from covering it; unspecified when a further shift would break none.
              * @enum {string}
              */
-            rule: "ROSTER_RULE_UNSPECIFIED" | "ROSTER_RULE_OVERLAP" | "ROSTER_RULE_REST" | "ROSTER_RULE_DAY_HOURS" | "ROSTER_RULE_WEEK_HOURS" | "ROSTER_RULE_CONTRACT_HOURS" | "ROSTER_RULE_WORK_DAYS" | "ROSTER_RULE_DAYS_OFF" | "ROSTER_RULE_WEEKENDS" | "ROSTER_RULE_BREAKS" | "ROSTER_RULE_ABSENCE" | "ROSTER_RULE_CERTIFICATION" | "ROSTER_RULE_MEMBERSHIP" | "ROSTER_RULE_TEMPLATES";
+            rule: "ROSTER_RULE_UNSPECIFIED" | "ROSTER_RULE_OVERLAP" | "ROSTER_RULE_REST" | "ROSTER_RULE_DAY_HOURS" | "ROSTER_RULE_WEEK_HOURS" | "ROSTER_RULE_CONTRACT_HOURS" | "ROSTER_RULE_WORK_DAYS" | "ROSTER_RULE_DAYS_OFF" | "ROSTER_RULE_WEEKENDS" | "ROSTER_RULE_BREAKS" | "ROSTER_RULE_ABSENCE" | "ROSTER_RULE_CERTIFICATION" | "ROSTER_RULE_MEMBERSHIP" | "ROSTER_RULE_TEMPLATES" | "ROSTER_RULE_SKILLS";
+            /** @description The skills that are short, as in `SkillCover`: an agent with any of them helps. Empty when any agent with a skill does. */
+            skillNames: string[];
             /**
              * Format: int64
              * @description Unix time of the end.
              */
             toMs: string;
+            /**
+             * Format: int64
+             * @description The time in which no agent with one of these skills is on queue.
+             */
+            unstaffedMs: string;
         };
         /** @description A queue with too little history. */
         "trunkline.workforce.v1.ShortHistory": {
@@ -19788,6 +19803,29 @@ export interface components {
             level?: number;
             /** @description The skill, `skl_…`. */
             skillId?: string;
+        };
+        /** @description The need and the cover of one skill: of the queues that the same agents can serve. */
+        "trunkline.workforce.v1.SkillCover": {
+            /** @description The agents who have it on a day of the week, `agt_…`. */
+            agentIds: string[];
+            /**
+             * Format: int64
+             * @description The missing agents' time, from the current quarter-hour on.
+             */
+            missingMs: string;
+            /** @description The names of the skills that its queues require. Where these do not tell it from the others, the names of the queues. */
+            name: string;
+            /** @description The agents with it that its own contacts need in each quarter-hour; empty without a forecast. */
+            neededCount: number[];
+            /** @description Its queues, `que_…`. */
+            queueIds: string[];
+            /** @description The agents with it on queue in each. An agent counts for each of its skills. */
+            scheduledCount: number[];
+            /**
+             * Format: int64
+             * @description The time in which it is needed and no agent with it is on queue, from the current quarter-hour on.
+             */
+            unstaffedMs: string;
         };
         /** @description The last run of the solver in this process. */
         "trunkline.workforce.v1.SolverStatus": {
@@ -19946,7 +19984,7 @@ export interface components {
             /** @description Days without a published shift. The baseline has the agents needed instead, who serve every queue. */
             unrosteredDates: string[];
         };
-        /** @description One day of all companies. */
+        /** @description One day of all companies, of a skill or of a queue. */
         "trunkline.workforce.v1.WhatIfDay": {
             /** @description The day, as `2026-12-24`. */
             date: string;
@@ -19981,6 +20019,34 @@ export interface components {
              */
             revenueMicros: string;
         };
+        /** @description One queue, or the queues of one skill, in one alternative. */
+        "trunkline.workforce.v1.WhatIfQueues": {
+            /**
+             * Format: uint64
+             * @description Of these, those whose caller gave up.
+             */
+            abandonedCount: string;
+            /**
+             * Format: int64
+             * @description The average speed of answer.
+             */
+            answerWaitMs: string;
+            /** @description The days, in order. */
+            days: components["schemas"]["trunkline.workforce.v1.WhatIfDay"][];
+            /** @description The name of the queue, or that of the skill as in `SkillCover`. */
+            name: string;
+            /**
+             * Format: uint64
+             * @description The contacts that were offered.
+             */
+            offeredCount: string;
+            /** @description The queues, `que_…`. */
+            queueIds: string[];
+            /** @description The service level by the agreed definitions; absent without contacts. */
+            serviceLevelBasisPoints: number;
+            /** @description The highest agreed service level, or 80 %. */
+            targetBasisPoints: number;
+        };
         /** @description The means of all runs of one alternative. */
         "trunkline.workforce.v1.WhatIfResult": {
             /** @description The companies, by id. */
@@ -19992,6 +20058,10 @@ export interface components {
              * @description The agents' time on queue.
              */
             onQueueMs: string;
+            /** @description The queues that were played, one in each; empty for sharing. */
+            queues: components["schemas"]["trunkline.workforce.v1.WhatIfQueues"][];
+            /** @description The skills of the staff group that were played, as they are before the scenario's changes; empty for sharing. */
+            skills: components["schemas"]["trunkline.workforce.v1.WhatIfQueues"][];
         };
         /** @description Withdraws an adjustment. */
         "trunkline.workforce.v1.WithdrawAdjustmentRequest": {
@@ -34044,6 +34114,8 @@ export interface operations {
                 pageSize?: number;
                 /** @description `next_page_token` of the previous page; empty for the first page. */
                 pageToken?: string;
+                /** @description Only agents who can serve one of these queues, `que_…`; all agents when empty. */
+                queueIds?: string[];
                 /** @description Unix time of the end. */
                 toMs?: string;
             };
@@ -34156,6 +34228,8 @@ export interface operations {
                 agentId?: string;
                 /** @description Return the published roster although there is a draft. */
                 published?: boolean;
+                /** @description Only the shortfalls that include this queue's skill, `que_…`. */
+                queueId?: string;
             };
             header?: never;
             path: {

@@ -18,6 +18,8 @@ export type StaffingDay = Schemas['trunkline.workforce.v1.StaffingDay'];
 export type Scenario = Schemas['trunkline.workforce.v1.Scenario'];
 export type Comparison = Schemas['trunkline.workforce.v1.WhatIfComparison'];
 export type WhatIfResult = Schemas['trunkline.workforce.v1.WhatIfResult'];
+export type WhatIfQueues = Schemas['trunkline.workforce.v1.WhatIfQueues'];
+export type WhatIfDay = Schemas['trunkline.workforce.v1.WhatIfDay'];
 export type WhatIfCompany = Schemas['trunkline.workforce.v1.WhatIfCompany'];
 
 const EVERY_MS = 60_000;

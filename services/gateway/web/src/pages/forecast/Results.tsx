@@ -5,6 +5,7 @@ import type { WhatIfCompany, WhatIfResult } from '../../api/reports/forecast';
 import { compareNames } from '../../format/text';
 import { useFormats, useText } from '../../i18n/text';
 import { DataTable, type Column } from '../../parts/DataTable';
+import { misses } from './queueLevels';
 
 const AMOUNTS = ['revenue', 'credit', 'cost', 'margin'] as const;
 
@@ -17,8 +18,6 @@ interface Props {
 }
 
 type Row = WhatIfCompany & { alternative: string; first: boolean };
-
-export const misses = (it: WhatIfCompany): boolean => (it.serviceLevelBasisPoints ?? Infinity) < it.targetBasisPoints;
 
 /** Each client in each alternative, one below the other. */
 export function Results({ label, of, currency }: Props): ReactNode {

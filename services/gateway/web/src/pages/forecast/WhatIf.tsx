@@ -12,6 +12,7 @@ import {
   type Comparison,
   type Scenario,
   type StaffGroup,
+  type WhatIfQueues,
   type WhatIfResult,
 } from '../../api/reports/forecast';
 import { useNow } from '../../app/now';
@@ -23,9 +24,14 @@ import { ServerText, useFormats, useText } from '../../i18n/text';
 import { Late } from '../../parts/Late';
 import { DayField } from '../../parts/LazyDateField';
 import { Failed } from '../../parts/Why';
-import { misses, Results } from './Results';
+import { breakdownOf, misses } from './queueLevels';
+import { QueueResults } from './QueueResults';
+import { Results } from './Results';
 import { TimeChoice } from './TimeChoice';
 import { minuteOf } from './week';
+
+/** A heading names so many skills or queues; the tables have all. */
+const NAME_COUNT_MAX = 3;
 
 const hoursOf = (result: WhatIfResult | undefined) => Math.round(Number(result?.onQueueMs ?? 0) / 3_600_000);
 
@@ -152,13 +158,23 @@ function Outcome({ of }: { of: Comparison }): ReactNode {
   const { list, calendarDay, number } = useFormats();
   const missing = of.scenario?.companies.filter(misses).map((it) => name(it.companyId)) ?? [];
   const played = of.scenario?.companies.some((it) => it.serviceLevelBasisPoints !== undefined);
+  const { skills, queues } = breakdownOf(of.scenario);
+  const missedBy = (id: 'whatIf.skillsMissed' | 'whatIf.queuesMissed', rows: WhatIfQueues[]) => {
+    const names = rows.filter(misses).map((it) => it.name);
+    const more = names.length > NAME_COUNT_MAX ? [t('roster.others', { count: names.length - NAME_COUNT_MAX })] : [];
+    return (
+      names.length > 0 && t(id, { count: names.length, names: list([...names.slice(0, NAME_COUNT_MAX), ...more]) })
+    );
+  };
+  // A client's average can pass while one of its skills or queues fails.
+  const [verdict, detail] = [
+    missing.length > 0 && t('whatIf.missed', { clients: list(missing) }),
+    missedBy('whatIf.skillsMissed', skills) || missedBy('whatIf.queuesMissed', queues),
+  ].filter(Boolean);
   return (
     <section>
-      <h2 aria-live="polite">
-        {missing.length > 0
-          ? t('whatIf.missed', { clients: list(missing) })
-          : t(played ? 'whatIf.met' : 'whatIf.nothing')}
-      </h2>
+      <h2 aria-live="polite">{verdict || t(played ? 'whatIf.met' : 'whatIf.nothing')}</h2>
+      {detail && <p className="missed">{detail}.</p>}
       <p className="quiet">
         {t('whatIf.hours', { scenario: number(hoursOf(of.scenario)), baseline: number(hoursOf(of.baseline)) })}
       </p>
@@ -170,7 +186,10 @@ function Outcome({ of }: { of: Comparison }): ReactNode {
           [t('whatIf.scenario'), of.scenario],
         ]}
       />
+      <QueueResults by="skill" scenario={skills} baseline={of.baseline?.skills} />
+      <QueueResults by="queue" scenario={queues} baseline={of.baseline?.queues} />
       <ul className="notes small quiet">
+        {skills.length + queues.length > 0 && <li>{t('whatIf.breakdownHow')}</li>}
         {of.unrosteredDates.length > 0 && (
           <li>{t('whatIf.unrostered', { days: list(of.unrosteredDates.map(calendarDay)) })}</li>
         )}

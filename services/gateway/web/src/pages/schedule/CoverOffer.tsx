@@ -7,6 +7,7 @@ import { useFormats, useText } from '../../i18n/text';
 import { Late } from '../../parts/Late';
 import { Failed } from '../../parts/Why';
 import { HOUR_MS, useRosterFormats } from './figures';
+import { useShortfallText } from './shortfallText';
 
 /** A longer shortfall needs whole shifts, which the planner adds to the draft. */
 const LENGTH_MS_MAX = 8 * HOUR_MS;
@@ -18,9 +19,10 @@ export function CoverOffer({ group, of }: { group: string; of: Shortfall }): Rea
   const name = useNames();
   const { weekday } = useFormats();
   const { span, hours } = useRosterFormats();
+  const { skills } = useShortfallText();
   const change = useRosterChange();
   const period = { fromMs: of.fromMs, toMs: String(Math.min(Number(of.toMs), Number(of.fromMs) + LENGTH_MS_MAX)) };
-  const read = useQuery(candidatesQuery(group, period));
+  const read = useQuery(candidatesQuery(group, { ...period, queueIds: of.queueIds }));
   const agents = read.data?.agents.slice(0, of.agentCount + SPARE_COUNT);
   const [picked, setPicked] = useState<string[]>();
   const chosen = picked ?? agents?.slice(0, of.agentCount).map((it) => it.agentId) ?? [];
@@ -31,6 +33,7 @@ export function CoverOffer({ group, of }: { group: string; of: Shortfall }): Rea
   return (
     <section>
       <h2>{t('roster.coverTitle', { day: weekday(of.fromMs), span: span(period) })}</h2>
+      {of.skillNames.length > 0 && <p>{t('roster.coverSkills', { skills: skills(of) })}</p>}
       <Late of={read} />
       {agents && <p className="quiet small">{t(agents.length > 0 ? 'roster.candidates' : 'roster.noCandidates')}</p>}
       <ul className="lines">

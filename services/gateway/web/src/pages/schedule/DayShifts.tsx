@@ -6,6 +6,7 @@ import { adherenceQuery, type Roster, type Week } from '../../api/rosters';
 import { useFormats, useText } from '../../i18n/text';
 import { Late } from '../../parts/Late';
 import { Excuse } from './AdherenceNow';
+import { AgentSkills } from './skills/AgentSkills';
 import {
   adherenceOf,
   conformanceOf,
@@ -89,7 +90,10 @@ export function DayShifts(props: { week: Week; roster: Roster; day: number; now:
             const open = it?.exceptions.filter((exception) => !exception.excused) ?? [];
             return (
               <tr key={agent}>
-                <th scope="row">{name(agent)}</th>
+                <th scope="row">
+                  {name(agent)}
+                  <AgentSkills roster={roster} agentId={agent} />
+                </th>
                 <td>{own.map(span).join(', ')}</td>
                 <td className="time-line">
                   <ShiftBar

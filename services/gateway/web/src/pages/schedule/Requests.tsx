@@ -1,32 +1,37 @@
 import { useMutation, useQuery } from '@tanstack/react-query';
 import type { ReactNode } from 'react';
 
-import { decideRequest, requestsQuery, useRosterChange, type ShiftRequest } from '../../api/rosters';
+import { decideRequest, requestsQuery, useRosterChange, type ShiftRequest, type Shortfall } from '../../api/rosters';
 import { useFormats, useText } from '../../i18n/text';
 import { Late } from '../../parts/Late';
 import { Failed } from '../../parts/Why';
 import { useRosterFormats, wordOf } from './figures';
+import { useShortfallText } from './shortfallText';
 
 /** The open requests of a staff group, each with what it would do. */
 export function Requests({ group }: { group: string }): ReactNode {
   const t = useText();
   const { weekday } = useFormats();
   const { span } = useRosterFormats();
+  const text = useShortfallText();
   const change = useRosterChange();
   const read = useQuery(requestsQuery(group));
   const decide = useMutation({
     mutationFn: ([it, approved]: [ShiftRequest, boolean]) => change(decideRequest(it.agentId, it.requestId, approved)),
   });
+  const shortfall = (it: Shortfall) =>
+    it.skillNames.length > 0
+      ? `${text.effect(it)} ${text.unstaffedPart(it)}`
+      : t('roster.wouldLeave', { count: it.agentCount, day: weekday(it.fromMs), span: span(it) });
+  // A broken rule must not hide a shortfall, nor either of them why there is no button to approve.
   const effect = (it: ShiftRequest, waiting: boolean) => {
     const [broken] = it.violations;
-    if (broken) return t('roster.wouldBreak', { rule: t('roster.rule', { rule: wordOf(broken.rule, 'ROSTER_RULE') }) });
-    if (it.shortfall)
-      return t('roster.wouldLeave', {
-        count: it.shortfall.agentCount,
-        day: weekday(it.shortfall.fromMs),
-        span: span(it.shortfall),
-      });
-    return waiting ? t('roster.waitsFor', { name: it.colleague?.name ?? it.agentName }) : t('roster.breaksNothing');
+    const sentences = [
+      broken && t('roster.wouldBreak', { rule: t('roster.rule', { rule: wordOf(broken.rule, 'ROSTER_RULE') }) }),
+      it.shortfall && shortfall(it.shortfall),
+      waiting && t('roster.waitsFor', { name: it.colleague?.name ?? it.agentName }),
+    ];
+    return sentences.filter(Boolean).join(' ') || t('roster.breaksNothing');
   };
   return (
     <section>

@@ -7,20 +7,23 @@ import { Link, useNavigate, useSearch } from '@tanstack/react-router';
 import { lazy, Suspense, type ReactNode } from 'react';
 
 import { staffGroupsQuery } from '../../api/reports/forecast';
-import { weekQuery, type Roster, type Week } from '../../api/rosters';
+import { skillShortfallsQuery, weekQuery, type Week } from '../../api/rosters';
 import { useNow } from '../../app/now';
 import { SettingsLink } from '../../app/routes/SettingsLink';
 import { useMayPlanGroups } from '../../app/session';
 import { useTitle } from '../../app/title';
 import { dateOf, dayOf } from '../../format/time';
-import { ServerText, useFormats, useText } from '../../i18n/text';
+import { useFormats, useText } from '../../i18n/text';
 import { Late } from '../../parts/Late';
 import { AdherenceNow } from './AdherenceNow';
 import { CoverChart } from './CoverChart';
 import { CoverOffer } from './CoverOffer';
 import { DayShifts } from './DayShifts';
-import { dayAt, midnight, wordOf } from './figures';
+import { dayAt, midnight } from './figures';
 import { Requests } from './Requests';
+import { SkillChoice } from './skills/SkillChoice';
+import { skillWithQueue, withAgentsOf } from './skills/skills';
+import { Verdict } from './Verdict';
 
 // Most visits only read.
 const DraftActions = lazy(() => import('./DraftActions').then((it) => ({ default: it.DraftActions })));
@@ -58,7 +61,9 @@ export function Schedule(): ReactNode {
       <select
         aria-label={t('roster.group')}
         value={group.staffGroupId}
-        onChange={(event) => void navigate({ search: (it) => ({ ...it, group: event.target.value }) })}
+        onChange={(event) =>
+          void navigate({ search: (it) => ({ ...it, group: event.target.value, skill: undefined }) })
+        }
       >
         {all?.map((it) => (
           <option key={it.staffGroupId} value={it.staffGroupId}>
@@ -86,7 +91,10 @@ function WeekPage({ week, now, children }: { week: Week; now: number; children: 
   const roster = read.data;
   const chosen = /^[0-6]$/.test(search.day ?? '') ? Number(search.day) : undefined;
   const day = chosen ?? Math.max(0, roster ? dayAt(roster, now) : 0);
-  const worst = editing ? undefined : roster?.shortfalls[0];
+  // The server refuses a queue of another group, so it is asked only about a skill that it has listed.
+  const skill = roster && skillWithQueue(roster, search.skill);
+  const ofSkill = useQuery(skillShortfallsQuery(week, !editing, roster, skill));
+  const worst = editing ? undefined : (ofSkill.data ?? roster)?.shortfalls[0];
   return (
     <div className="split schedule">
       <main id="main" className="pane">
@@ -114,16 +122,17 @@ function WeekPage({ week, now, children }: { week: Week; now: number; children: 
             )}
           </div>
         </div>
-        {roster ? <Verdict roster={roster} /> : <h1>{t('nav.schedule')}</h1>}
-        <Late of={read} />
+        {roster ? <Verdict roster={roster} of={ofSkill.data ?? roster} /> : <h1>{t('nav.schedule')}</h1>}
+        <Late of={read.error ? read : ofSkill} />
         {roster && (
           <Suspense>
             {editing && <DraftActions week={week} roster={roster} />}
-            <CoverChart week={week} roster={roster} day={day} now={now} />
+            <SkillChoice roster={roster} chosen={skill} now={now} />
+            <CoverChart week={week} roster={roster} skill={skill} day={day} now={now} />
             {editing ? (
-              <WeekGrid week={week} roster={roster} />
+              <WeekGrid week={week} roster={withAgentsOf(roster, skill)} />
             ) : (
-              <DayShifts week={week} roster={roster} day={day} now={now} />
+              <DayShifts week={week} roster={withAgentsOf(roster, skill)} day={day} now={now} />
             )}
           </Suspense>
         )}
@@ -131,36 +140,14 @@ function WeekPage({ week, now, children }: { week: Week; now: number; children: 
       <aside className="moving pane" aria-label={t('roster.aside')}>
         <AdherenceNow group={week.staff_group_id} />
         {worst && roster?.publishedAtMs !== '0' && (
-          <CoverOffer key={`${week.staff_group_id} ${worst.fromMs}`} group={week.staff_group_id} of={worst} />
+          <CoverOffer
+            key={`${week.staff_group_id} ${worst.fromMs} ${worst.queueIds.join()}`}
+            group={week.staff_group_id}
+            of={worst}
+          />
         )}
         <Requests group={week.staff_group_id} />
       </aside>
     </div>
-  );
-}
-
-function Verdict({ roster }: { roster: Roster }): ReactNode {
-  const t = useText();
-  const { time, weekdayName } = useFormats();
-  const [worst] = roster.shortfalls;
-  const heading = () => {
-    if (roster.shifts.length === 0) return t('roster.empty');
-    if (!worst)
-      return t(roster.neededCount.length > 0 ? 'roster.covered' : 'roster.shiftCount', { count: roster.shifts.length });
-    const day = weekdayName(dayAt(roster, worst.fromMs) + 1, 'long');
-    return t('roster.short', { day, count: worst.agentCount, from: time(worst.fromMs), to: time(worst.toMs) });
-  };
-  return (
-    <>
-      <h1>{heading()}</h1>
-      {worst && roster.shifts.length > 0 && (
-        <p className="lead">{t('roster.binding', { rule: wordOf(worst.rule, 'ROSTER_RULE') })}</p>
-      )}
-      {roster.needProblem && (
-        <p className="lead quiet">
-          {t('roster.noNeed')} <ServerText of={roster.needProblem} />
-        </p>
-      )}
-    </>
   );
 }

@@ -8,6 +8,7 @@ import { changeShifts, useRosterChange, type Roster, type Shift, type Week } fro
 import { matcher, compareNames } from '../../format/text';
 import { useFormats, useText } from '../../i18n/text';
 import { Failed } from '../../parts/Why';
+import { AgentSkills } from './skills/AgentSkills';
 import { dayAt, DAYS, groupShifts, midnight, useRosterFormats } from './figures';
 import { clockText, readShift, SPANS, spansText } from './typedShift';
 
@@ -87,7 +88,10 @@ export function WeekGrid({ week, roster }: { week: Week; roster: Roster }): Reac
           <tbody>
             {agents.slice(0, ROW_COUNT).map(({ agentId, workMs, contractMs }) => (
               <tr key={agentId}>
-                <th scope="row">{name(agentId)}</th>
+                <th scope="row">
+                  {name(agentId)}
+                  <AgentSkills roster={roster} agentId={agentId} />
+                </th>
                 {DAYS.map((day) => (
                   <td key={day}>
                     {(shifts.get(`${agentId} ${day}`) ?? [undefined]).map((it) => button(agentId, day, it))}

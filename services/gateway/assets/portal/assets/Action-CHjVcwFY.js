@@ -1,1 +1,0 @@
-export{t as Action}from"./Action-BCpA3Pyg.js";

@@ -1,0 +1,1 @@
+export{n as EarlierState}from"./Corrections-CyovcRsl.js";

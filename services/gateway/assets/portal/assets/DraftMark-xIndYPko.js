@@ -1,1 +1,0 @@
-import{vt as e}from"./parts-CFGL_ZdZ.js";import{tt as t}from"./packages-0W_peqxq.js";var n=t();function r(){return n.jsx(`span`,{className:`draft-mark`,children:e()(`drafts.mark`)})}export{r as t};

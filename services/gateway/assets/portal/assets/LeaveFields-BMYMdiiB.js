@@ -1,1 +1,0 @@
-import{vt as e}from"./parts-CFGL_ZdZ.js";import{B as t}from"./fields-BhRfMhHs.js";import{tt as n}from"./packages-0W_peqxq.js";var r=n();function i(){let n=e();return r.jsxs(r.Fragment,{children:[r.jsx(t,{name:`first`,label:n(`roster.firstDay`),isRequired:!0}),r.jsx(t,{name:`last`,label:n(`roster.lastDay`)})]})}export{i as t};

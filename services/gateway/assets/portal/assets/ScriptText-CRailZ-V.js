@@ -1,0 +1,1 @@
+import{r,t}from"./scriptText-Dj5ZLmgw.js";function n(r,t,n=`…`){return r.replaceAll(/\{\{([^{}]*)\}\}/g,(r,e)=>{let i=e.trim();return i.startsWith(`lead.`)?t.get(i.toLowerCase())||n:t.has(i)?t.get(i)||n:r})}function e({of:e,values:i}){return t(r(e),r=>n(r,i))}export{n,e as t};

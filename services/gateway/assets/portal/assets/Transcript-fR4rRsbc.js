@@ -1,1 +1,0 @@
-export{n as Transcript}from"./Transcript-DYLU0xL9.js";

@@ -1,1 +1,0 @@
-import{o,s}from"./context-BTWVitJB.js";import{a,r}from"./json-DXGeVNp_.js";import{b as i}from"./fields-BhRfMhHs.js";import{tt as n}from"./packages-0W_peqxq.js";var e=n();function t({none:n}){let t=r(o().items(`operator`)[0]?.value.trunks);return e.jsx(i,{k:`trunk`,options:[[``,n],...t.map(o=>[a(o.id),s(o)])]})}export{t};

@@ -1,1 +1,0 @@
-import{N as e}from"./packages-0W_peqxq.js";import{nt as t}from"./parts-CFGL_ZdZ.js";function n(){return e(t()).data?.notReadyReasons}export{n as t};

@@ -1,0 +1,1 @@
+export{a as signIn}from"./signIn-Dm8Nxg8O.js";

@@ -1,0 +1,120 @@
+// A planner finds the day on which a small skill has no agent, although the group has more agents than it needs.
+import { parseDate, startOfWeek } from '@internationalized/date';
+
+import { expectAccessible } from '../support/axe';
+import type { Cluster } from '../support/cluster';
+import { expect, test } from '../support/fixtures';
+import { HELIO, MIRA, REFUNDS, SUPPORT, today } from '../support/scene';
+
+const [TUESDAY, FRIDAY, SATURDAY] = [1, 4, 5];
+const SUPPORTERS = ['Anna', 'Ben', 'Carla', 'Dirk', 'Emma', 'Finn', 'Greta', 'Hans'];
+const idOf = (name: string) => `agt_${name.toLowerCase()}`;
+const csv = (lines: string[]) => Buffer.from(lines.join('\n')).toString('base64');
+
+/**
+ * Publishes a week with calls from 09:00 to 17:00, and returns its dates. Support has one agent on Tuesday, and else eight.
+ * Refunds has Mira, except on Saturday. Vera of support and Nina of refunds have no shifts.
+ */
+async function publishWeek(cluster: Cluster): Promise<(day: number) => string> {
+  const monday = startOfWeek(parseDate(today()), 'en-GB').add({ weeks: 2 });
+  const date = (days: number) => monday.add({ days }).toString();
+  const planning = `operator:
+  staff_groups: [{ id: stg_helio, name: Helio, queues: [${SUPPORT.id}, ${REFUNDS.id}] }]
+  rosters: { shift_templates: [{ starts: '09:00', length: 8h }] }\n`;
+  const agent = (name: string, skill: string) =>
+    `{ id: ${idOf(name)}, name: ${name}, sip_user: ${name}, sip_password: portal-test, skills: [${skill}] }`;
+  cluster.document = cluster.document.replace('operator:\n', planning);
+  await cluster.add({
+    agents: [...SUPPORTERS.map((it) => agent(it, 'skl_portal-h1')), agent('Nina', 'skl_portal-h2')],
+  });
+
+  const history = ['Date,Time,Queue,Offered,AHT (seconds)'];
+  for (let days = 1; days <= 28; days++) {
+    for (let half = 18; half < 34; half++) {
+      const at = `${parseDate(today()).subtract({ days })},${String(half >> 1).padStart(2, '0')}:${half % 2 ? 30 : '00'}`;
+      history.push(`${at},Technical support,60,60`, `${at},Refunds,2,60`);
+    }
+  }
+  await cluster.post('/v1/companies/{company_id}/forecast/imports', {
+    company_id: HELIO,
+    file: { content: csv(history), fileName: 'history.csv', kind: 'INTERVAL_IMPORT_KIND_HISTORY' },
+    author: 'portal test',
+  });
+
+  const shifts = [0, 1, 2, 3, 4, 5, 6].flatMap((day) =>
+    [...SUPPORTERS.slice(0, day === TUESDAY ? 1 : undefined).map(idOf), ...(day === SATURDAY ? [] : [MIRA.id])].map(
+      (id) => `${id},${date(day)},09:00,17:00`,
+    ),
+  );
+  const week = { staff_group_id: 'stg_helio', week: date(0) };
+  const roster = '/v1/staff-groups/{staff_group_id}/rosters/{week}';
+  await cluster.post(`${roster}/import`, { ...week, content: csv(['agent,date,start,end', ...shifts]) });
+  await cluster.post(`${roster}/publication`, { ...week, author: 'portal test' });
+  await expect.poll(async () => (await cluster.get(roster, week)).shortfallCount).toBe(2);
+  return date;
+}
+
+test('a skill without an agent is named first, charted, offered and played @short', async ({ cluster, signIn }) => {
+  const date = await publishWeek(cluster);
+  const page = await signIn('administrator', `/schedule?week=${date(0)}&skill=que_gone`);
+  const verdict = page.getByRole('heading', { level: 1 });
+  const choice = page.getByRole('group', { name: 'Skill' }).getByRole('button');
+  const days = page.getByRole('region', { name: 'Agents needed and scheduled' }).getByRole('listitem');
+  const saturday = days.nth(SATURDAY).getByRole('img');
+  const gap = 'No agent for Helio refunds, Sat 09:00 to 17:00';
+
+  await test.step('an unknown skill shows all, with the gap before the larger shortfall', async () => {
+    await expect(verdict).toHaveText(gap);
+    await expect(page.getByRole('list', { name: 'Other shortfalls' })).toContainText(
+      /agents short for Helio support, Tue 09:00 to 17:00/,
+    );
+    await expect(choice).toHaveText([
+      'All skills 2 shortfalls',
+      'Helio refunds 8 h without an agent',
+      /^Helio support \d+ agent-hours short$/,
+    ]);
+    await expect(choice.first()).toHaveAttribute('aria-pressed', 'true');
+    await expect(saturday).toHaveAccessibleName('Up to 8 on queue, up to 1 short');
+    await expect(days.nth(SATURDAY).locator('.fill-missed')).toBeVisible();
+    await expect(days.first()).toContainText('forecast');
+    await expectAccessible(page);
+  });
+
+  await test.step('a skill has its own shortfalls, chart and agents', async () => {
+    await choice.filter({ hasText: 'Helio support' }).click();
+    await expect(verdict).toHaveText(/agents short for Helio support, Tue/);
+    await expect(saturday).toHaveAccessibleName('Up to 8 on queue, up to 0 short');
+    await choice.filter({ hasText: 'Helio refunds' }).click();
+    await expect(page).toHaveURL(new RegExp(`skill=${REFUNDS.id}`));
+    await page.reload();
+    await expect(verdict).toHaveText(gap);
+    await expect(saturday).toHaveAccessibleName('Up to 0 on queue, up to 1 short');
+    await expect(days.nth(SATURDAY).locator('b')).toHaveText('0% expected');
+    await expect(days.first()).not.toContainText('forecast');
+    await expect(page.getByRole('list', { name: 'Other shortfalls' })).toBeHidden();
+    await expect(page.getByRole('rowheader')).toHaveText([/^Mira Lindt/]);
+  });
+
+  await test.step('only its agents are offered the extra shift', async () => {
+    const offer = page.locator('section', { has: page.getByRole('heading', { name: /^Cover Sat/ }) });
+    await expect(offer.locator('label')).toHaveText(['Nina', 'Mira Lindt']);
+  });
+
+  await test.step('a request names the skill that it would leave without an agent', async () => {
+    await cluster.post('/v1/agents/{agent_id}/leave', { agent_id: MIRA.id, firstDate: date(0), lastDate: date(0) });
+    await page.reload();
+    await expect(page.getByText(/^Would leave no agent for Helio refunds, Mon.* 09:00 to 17:00/)).toBeVisible();
+  });
+
+  await test.step('what-if names the skill, although its client passes', async () => {
+    await page.goto(`/schedule/what-if?day=${date(FRIDAY)}`);
+    await page.getByLabel('Number of days').fill('2');
+    await page.getByRole('button', { name: 'Play', exact: true }).click();
+    await expect(page.getByRole('heading', { name: 'the skill Helio refunds misses its service level' })).toBeVisible();
+    const rows = page.getByRole('table', { name: 'Service level by skill' }).locator('tbody tr');
+    await expect(rows.locator('td:first-child')).toHaveText(['Helio refunds', 'Helio support']);
+    await expect(rows.first()).toContainText(`0.0% below the target ${parseDate(date(SATURDAY)).day} `);
+    await expect(rows.last()).not.toContainText('below the target');
+    await expectAccessible(page);
+  });
+});
