@@ -214,7 +214,7 @@ impl StaffingRules {
         let reach =
             ((deadline.0 / QUARTER_HOUR.0) as usize).clamp(1, BACKLOG_DAY_COUNT as usize * SLOT_COUNT);
         let capacity_ms = QUARTER_HOUR.0 as f64 * f64::from(self.occupancy_max()) / f64::from(WHOLE);
-        let (mut placed, mut left) = (vec![0; needs.len()], 0.0);
+        let (mut arrivals, mut left) = (Vec::new(), 0.0);
         for (arrived, (volume, work_ms)) in queue.volume.iter().zip(&queue.work_ms).enumerate() {
             let load = volume * work_ms / capacity_ms;
             if load > BACKLOG_LOAD_MAX {
@@ -225,12 +225,18 @@ impl StaffingRules {
             // Work that arrives while the group is closed has its whole deadline from the next opening on.
             let Some(first) = later.first() else { break };
             let window = &later[..later.partition_point(|it| *it < first + reach)];
-            while left > 1e-9 {
+            let count = (left - 1e-9).ceil().max(0.0);
+            left -= count;
+            arrivals.push((window, count as u32));
+        }
+        // The latest work goes first, because it has the least choice before closing time.
+        let mut placed = vec![0; needs.len()];
+        for (window, count) in arrivals.into_iter().rev() {
+            for _ in 0..count {
                 let valley = window
                     .iter()
                     .min_by_key(|it| needs[**it].live_count + needs[**it].backlog_count + placed[**it]);
-                placed[*valley.unwrap_or(first)] += 1;
-                left -= 1.0;
+                placed[*valley.unwrap_or(&window[0])] += 1;
             }
         }
         Ok(placed)

@@ -283,3 +283,10 @@ fn backlog_fills_the_valleys_before_its_deadline() {
         assert_eq!(needs.iter().map(|it| it.backlog_count).collect::<Vec<_>>(), expected);
     }
 }
+
+#[test]
+fn a_steady_backlog_needs_as_many_agents_before_closing_as_in_the_morning() {
+    let mail = staffed(&[12.0; 40], 300.0, Some(Millis::from_secs(8 * 3_600)));
+    let needs = StaffingRules::default().need(&[mail], 40).unwrap();
+    assert_eq!(needs.iter().map(|it| it.agent_count).collect::<Vec<_>>(), [4; 40]);
+}
