@@ -7,6 +7,8 @@ use std::collections::{BTreeMap, BTreeSet};
 
 /// The most combinations besides each skill's closure and pool. All combinations of six skills fit.
 const COMBINATION_COUNT_MAX: usize = 64;
+/// The most agents' own combinations that are checked besides: the work of a team.
+const PROFILE_COUNT_MAX: usize = 32;
 
 /// Skills whose contacts are one load for the agents who have any of them.
 #[derive(Debug, Clone, PartialEq, Eq)]
@@ -49,6 +51,17 @@ pub(super) fn find(skills: &[Holders], day_counts: &[usize]) -> (Vec<SkillSet>, 
     let closures = skills.iter().enumerate().map(|(nth, it)| number(it).unwrap_or(nth)).collect();
     let pools: Vec<usize> =
         skills.iter().enumerate().map(|(nth, it)| number(&pool(it)).unwrap_or(nth)).collect();
+
+    let mut commonest: Vec<usize> = (0..day_counts.len()).collect();
+    commonest.sort_by_key(|it| std::cmp::Reverse(day_counts[*it]));
+    let teams = commonest.into_iter().filter_map(|profile| {
+        let mut own = skills.iter().filter(|it| it[profile]);
+        let two = union(own.next()?, own.next()?);
+        Some(own.fold(two, |all, it| union(&all, it)))
+    });
+    for holders in teams.take(PROFILE_COUNT_MAX) {
+        number(&holders);
+    }
 
     // Combinations with few agents come first: a roster is likeliest to leave them short.
     let ranked = |holders: Holders| {

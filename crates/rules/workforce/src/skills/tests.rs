@@ -35,9 +35,12 @@ fn the_sets_of_up_to_six_skills_are_short_whenever_any_subset_is() {
 }
 
 #[test]
-fn forty_skills_have_a_bounded_number_of_sets() {
-    let profiles: Vec<u64> =
-        (0..40).flat_map(|one| (0..40).map(move |other| 1 << one | 1 << other)).collect();
-    let (sets, _) = find(&holders(40, &profiles), &vec![1; profiles.len()]);
-    assert_eq!((sets.len(), sets[sets[0].pool].skills.len()), (40 + 1 + 64, 40));
+fn of_forty_skills_the_sets_are_bounded_and_have_the_work_of_a_large_team() {
+    let pairs = (0..40).flat_map(|one| (0..40).map(move |other| 1 << one | 1 << other));
+    let profiles: Vec<u64> = pairs.chain([0b1111 << 20]).collect();
+    let day_counts: Vec<usize> =
+        profiles.iter().map(|it| if it.count_ones() == 4 { 100 } else { 1 }).collect();
+    let (sets, _) = find(&holders(40, &profiles), &day_counts);
+    assert!(sets.iter().any(|it| it.skills == [20, 21, 22, 23]) && sets.len() <= 40 + 1 + 32 + 64);
+    assert_eq!(sets[sets[0].pool].skills.len(), 40);
 }
