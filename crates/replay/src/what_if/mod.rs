@@ -1,17 +1,19 @@
 //! A roster played through the router with the operator's own queues, plans, skills, shares and lending.
 //!
-//! Contacts are drawn from counts by quarter-hour. Handle times and patience are exponential. Agents answer at once, keep their
-//! roster, and need no certification. A call rings at one phone.
+//! Contacts are drawn from counts by quarter-hour. Handle times and patience are exponential. Agents answer at once and keep their
+//! roster. A call rings at one phone.
 
 mod money;
 #[cfg(test)]
 mod tests;
 
-use trunkline_model::facts::{Agent, Company, DirectoryFact, Operator, Queue};
+use std::collections::BTreeMap;
+
+use trunkline_model::facts::{Agent, Certification, Company, DirectoryFact, Operator, Queue};
 use trunkline_model::kernel::Rng;
 use trunkline_model::vocabulary::{
-    AgentId, CAPACITY_MAX, Cell, Channel, ChannelRule, Clause, Millis, Ring, ServiceLevel, SkillId,
-    SkillLevel, Timestamp, Treatment,
+    AgentId, CAPACITY_MAX, Cell, Channel, ChannelRule, Clause, CompanyId, Millis, Ring, ServiceLevel,
+    SkillId, SkillLevel, Timestamp, Treatment,
 };
 
 pub use self::money::{CompanyMoney, PriceList, PricingError};
@@ -45,6 +47,15 @@ pub struct RosteredAgent {
     pub on_queue: Vec<Shift>,
     /// The other spans of the shifts, each with whether it is a break.
     pub off_queue: Vec<(Shift, bool)>,
+    /// When its certification for a company with a required exam ends. Without an entry it does not end.
+    pub certified_until: BTreeMap<CompanyId, Timestamp>,
+}
+
+impl RosteredAgent {
+    /// An agent without breaks, who is certified for every company.
+    pub fn new(agent: Agent, on_queue: Vec<Shift>) -> Self {
+        Self { agent, on_queue, off_queue: Vec::new(), certified_until: BTreeMap::new() }
+    }
 }
 
 /// The contacts of one run, and how each ended.
@@ -159,10 +170,13 @@ impl Floor {
             shifts: joined(&it.on_queue),
         };
         let day = Day { calls, agents: agents.iter().map(shifts).collect(), ..Day::default() };
-        let companies = self.companies.iter().map(|it| Company { cell: Cell(0), exam: None, ..it.clone() });
+        let companies = self.companies.iter().map(|it| Company { cell: Cell(0), ..it.clone() });
+        let certifications: Vec<_> =
+            self.certifications(agents).map(DirectoryFact::CertificationGranted).collect();
         let others = companies
             .map(DirectoryFact::CompanyDefined)
-            .chain([DirectoryFact::OperatorDefined(self.operator.clone())]);
+            .chain([DirectoryFact::OperatorDefined(self.operator.clone())])
+            .chain(certifications);
         let queues = self.queues.iter().map(playable).collect();
         let agents = agents.iter().map(|it| Agent { cell: Cell(0), ..it.agent.clone() }).collect();
         let ends = day::play_in(
@@ -171,6 +185,21 @@ impl Floor {
             |_, _| {},
         );
         Run { calls: day.calls, ends }
+    }
+
+    fn certifications(&self, agents: &[RosteredAgent]) -> impl Iterator<Item = Certification> {
+        let exams = self.companies.iter().filter_map(|it| Some((&it.company_id, it.exam.as_ref()?.version)));
+        exams.flat_map(move |(company_id, exam_version)| {
+            agents.iter().map(move |it| Certification {
+                company_id: company_id.clone(),
+                agent_id: it.agent.agent_id.clone(),
+                exam_version,
+                attempt_number: 0,
+                author: String::new(),
+                granted_at: Timestamp(0),
+                expires_at: it.certified_until.get(company_id).copied().unwrap_or(Timestamp(i64::MAX)),
+            })
+        })
     }
 
     /// The contacts of a run by queue and period, each by the definition that is agreed for its queue. The periods end at `ends`.

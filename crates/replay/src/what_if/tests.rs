@@ -39,11 +39,7 @@ fn loads() -> Vec<QueueLoad> {
 fn agents(skills: &[&[&str]]) -> Vec<RosteredAgent> {
     let agent = |(nth, skills): (usize, &&[&str])| {
         let skills = skills.iter().map(|it| SkillLevel::whole(id(&format!("skl_{it}")))).collect();
-        RosteredAgent {
-            agent: Agent { skills, ..samples::agent(&nth.to_string()) },
-            on_queue: vec![DAY],
-            off_queue: Vec::new(),
-        }
+        RosteredAgent::new(Agent { skills, ..samples::agent(&nth.to_string()) }, vec![DAY])
     };
     skills.iter().enumerate().map(agent).collect()
 }
@@ -66,6 +62,20 @@ fn the_same_agents_serve_both_companies_better_with_both_skills() {
             "{separate:?} {shared:?}"
         );
     }
+}
+
+#[test]
+fn an_agent_serves_a_company_with_an_exam_until_the_certification_ends() {
+    let (mut floor, noon) = (floor(), Timestamp(16 * QUARTER_HOUR_MS));
+    floor.companies[0].exam = Some(Box::new(samples::exam("aurora")));
+    let mut team = agents(&[&NAMES[..]; 20]);
+    let answered = |team: &[RosteredAgent]| {
+        let tallies = floor.tallies(&floor.play(&loads(), team, 1), &[noon, DAY.until]);
+        [0, 1].map(|queue| [0, 1].map(|half| tallies[queue][half].answered))
+    };
+    assert_eq!(answered(&team), [[160, 160], [160, 160]]);
+    team.iter_mut().for_each(|it| it.certified_until = [(id("cmp_aurora"), noon)].into());
+    assert_eq!(answered(&team), [[160, 0], [160, 160]]);
 }
 
 #[test]

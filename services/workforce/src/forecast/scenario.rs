@@ -26,7 +26,8 @@ type Span = trunkline_replay::Shift;
 /// A scenario whose ids are known, with the definitions of the agents that it and the rosters name.
 #[derive(Default)]
 pub(super) struct Changes {
-    agents: BTreeMap<AgentId, Agent>,
+    /// Without shifts.
+    agents: BTreeMap<AgentId, RosteredAgent>,
     skills: Vec<(Option<AgentId>, SkillLevel)>,
     extra: Vec<ExtraAgents>,
     absent: Vec<AgentId>,
@@ -56,7 +57,15 @@ impl Changes {
             directory.agent(&agent_id, now).map(|it| it.agent_id.clone()).ok_or_else(unknown)
         };
         let optional = |text: &str| (!text.is_empty()).then(|| agent(text)).transpose();
-        let agents = directory.agents(now).map(|it| (it.agent_id.clone(), it.clone())).collect();
+        let mut examining: Vec<_> = directory.last_companies(now).map(|it| &it.company_id).collect();
+        examining.retain(|it| directory.certification_required(it, now));
+        // Past days are played without exams: their agents may have been certified then.
+        let rostered = |agent: &Agent| {
+            let until = |it| directory.certified_until(&agent.agent_id, it, now).unwrap_or(now);
+            let certified_until = examining.iter().map(|it| ((*it).clone(), until(it))).collect();
+            RosteredAgent { certified_until, ..RosteredAgent::new(agent.clone(), Vec::new()) }
+        };
+        let agents = directory.agents(now).map(|it| (it.agent_id.clone(), rostered(it))).collect();
         let mut changes = Self { agents, ..Self::default() };
         for it in &scenario.skill_changes {
             let skill_id: SkillId = id(&it.skill_id)?;
@@ -100,8 +109,7 @@ impl Changes {
         let mut agents: BTreeMap<&AgentId, RosteredAgent> = BTreeMap::new();
         for shift in shifts {
             let Some(agent) = self.agents.get(&shift.agent_id) else { continue };
-            let new = || RosteredAgent { agent: agent.clone(), on_queue: Vec::new(), off_queue: Vec::new() };
-            let rostered = agents.entry(&shift.agent_id).or_insert_with(new);
+            let rostered = agents.entry(&shift.agent_id).or_insert_with(|| agent.clone());
             rostered.on_queue.extend(shift.on_queue().filter_map(|(from, to)| cut(from, to)));
             let activities = shift.activities.iter();
             rostered.off_queue.extend(
@@ -135,11 +143,15 @@ impl Changes {
                 quarters.filter(|(_, slot)| extra.slots.contains(slot)).map(|(at, _)| quarter(at)).collect();
             for _ in 0..extra.count {
                 let agent_id = made_up("extra", agents.len())?;
-                let agent = match extra.like.as_ref().and_then(|it| self.agents.get(it)) {
-                    Some(like) => Agent { agent_id, ..like.clone() },
-                    None => floor.any_agent(agent_id, chat_count(workload)),
-                };
-                agents.push(RosteredAgent { agent, on_queue: on_queue.clone(), off_queue: Vec::new() });
+                let on_queue = on_queue.clone();
+                agents.push(match extra.like.as_ref().and_then(|it| self.agents.get(it)) {
+                    Some(like) => RosteredAgent {
+                        agent: Agent { agent_id, ..like.agent.clone() },
+                        on_queue,
+                        ..like.clone()
+                    },
+                    None => RosteredAgent::new(floor.any_agent(agent_id, chat_count(workload)), on_queue),
+                });
             }
         }
         Ok(())
@@ -176,7 +188,7 @@ pub(super) fn needed(
         let on_queue =
             needs.iter().filter(|(_, need)| need.live_count > nth).map(|(at, _)| quarter(*at)).collect();
         let agent = floor.any_agent(made_up("needed", nth as usize)?, chat_count(workload));
-        Ok(RosteredAgent { agent, on_queue, off_queue: Vec::new() })
+        Ok(RosteredAgent::new(agent, on_queue))
     };
     (0..needs.iter().map(|(_, need)| need.live_count).max().unwrap_or(0)).map(agent).collect()
 }
