@@ -106,13 +106,17 @@ fn a_skill_without_an_agent_is_named_by_the_week_the_swaps_and_the_what_if() {
     let today = crate::support::today("UTC");
     let (cluster, file) = (with_history(&dir, today), dir.path().join("rosters.yaml"));
     let mut text = DOCUMENT.replace("staff_groups:", RULES)
-        + "skills: [{ id: skl_de, name: German }, { id: skl_en, name: English }]\nagents:\n";
+        + "skills: [{ id: skl_de, name: German }, { id: skl_en, name: English }, { id: skl_fr, name: French }]\nagents:\n";
+    // French has neither agents nor history.
+    text = text
+        .replace("que_beta]", "que_beta, que_new]")
+        .replace("name: Beta }]", "name: Beta }, { id: que_new, offer_timeout: 20s, name: New }]");
     for (name, skills) in [("anna", "skl_de"), ("ben", "skl_en"), ("cleo", "skl_de, skl_en")] {
         text += &format!(
             "  - {{ id: agt_{name}, name: {name}, sip_user: {name}, sip_password: {name}-test, skills: [{skills}] }}\n"
         );
     }
-    for (queue, skill) in [("que_alpha", "skl_de"), ("que_beta", "skl_en")] {
+    for (queue, skill) in [("que_alpha", "skl_de"), ("que_beta", "skl_en"), ("que_new", "skl_fr")] {
         text = text.replace(&format!("id: {queue},"), &format!("id: {queue}, required_skills: [{skill}],"));
     }
     std::fs::write(&file, text).unwrap();
@@ -126,7 +130,7 @@ fn a_skill_without_an_agent_is_named_by_the_week_the_swaps_and_the_what_if() {
     };
     until("skills and need", || {
         let it = cluster.get(&week)?;
-        hold(list(&it, "skills").len() == 2 && list(&it, "neededCount").len() == 672, &it)
+        hold(list(&it, "skills").len() == 3 && list(&it, "neededCount").len() == 672, &it)
     });
 
     publish("anna");
@@ -136,7 +140,7 @@ fn a_skill_without_an_agent_is_named_by_the_week_the_swaps_and_the_what_if() {
         |it: &Value| (it["name"].clone(), it["neededCount"][ten].clone(), it["scheduledCount"][ten].clone());
     assert_eq!(
         json!(list(&roster, "skills").iter().map(at_ten).collect::<Vec<_>>()),
-        json!([["German", 4, 1], ["English", 4, 0]])
+        json!([["German", 4, 1], ["English", 4, 0], ["French", null, 0]])
     );
     assert_eq!((&roster["neededCount"][ten], &roster["missingCount"][ten]), (&json!(7), &json!(6)));
     let worst = &list(&roster, "shortfalls")[0];

@@ -52,8 +52,14 @@ pub(crate) async fn agents_needed(
                 .map(|(_, need)| need.agent_count)
                 .collect()
         };
-        let needs = workload.need_by_skill(&workload.forecast()?, &skills)?;
-        Ok(Need { skills, counts: needs.into_iter().map(counts).collect() })
+        let days = workload.forecast()?;
+        let counts = workload.need_by_skill(&days, &skills)?.into_iter().map(counts).collect();
+        let known = |queue_id| {
+            days.values().flat_map(|it| workload.within(it)).any(|it| it.queues.contains_key(queue_id))
+        };
+        let unforecast =
+            (0..skills.skills.len()).filter(|it| !skills.skills[*it].queue_ids.iter().any(known)).collect();
+        Ok(Need { skills, counts, unforecast })
     })
     .await
 }

@@ -138,7 +138,7 @@ impl Workload {
     /// The start of each quarter-hour of the span, with the agents who each serve all queues that `wanted` selects.
     pub fn need(&self, days: &CompanyDays, wanted: impl Fn(&Queue) -> bool) -> Result<Needs, Status> {
         let starts = self.quarter_starts();
-        let needs = self.rules.need(&self.staffed(days, wanted), starts.len()).map_err(too_large)?;
+        let needs = self.rules.need(&self.staffed(days, wanted, None), starts.len()).map_err(too_large)?;
         Ok(asked(&starts, needs))
     }
 
@@ -147,14 +147,23 @@ impl Workload {
         let starts = self.quarter_starts();
         let needs = self
             .rules
-            .need_by_skill(&self.staffed(days, |_| true), skills, starts.len())
+            .need_by_skill(&self.staffed(days, |_| true, Some(skills)), skills, starts.len())
             .map_err(too_large)?;
         Ok(needs.into_iter().map(|it| asked(&starts, it)).collect())
     }
 
-    fn staffed(&self, days: &CompanyDays, wanted: impl Fn(&Queue) -> bool) -> Vec<StaffedQueue> {
-        let agents: Vec<&Agent> = self.agents.iter().collect();
+    fn staffed(
+        &self,
+        days: &CompanyDays,
+        wanted: impl Fn(&Queue) -> bool,
+        skills: Option<&SkillMap>,
+    ) -> Vec<StaffedQueue> {
         let staffed = |queue: &Queue| {
+            // A queue's chats go by the capacity of the agents who can take them.
+            let holders = skills
+                .and_then(|it| Some(it.holders(it.skill_of(&queue.queue_id)?).collect::<BTreeSet<_>>()));
+            let able = |agent: &&Agent| holders.as_ref().is_none_or(|it| it.contains(&agent.agent_id));
+            let agents: Vec<&Agent> = self.agents.iter().filter(able).collect();
             let (company, forecaster) = self.companies.get(&queue.company_id)?;
             let series = forecaster.queues.get(&queue.queue_id)?;
             Some(StaffedQueue::new(company, queue, series, days.get(&queue.company_id)?, &agents))

@@ -67,7 +67,7 @@ pub(super) fn skills(
             name: skill.name.clone(),
             queue_ids: skill.queue_ids.iter().map(ToString::to_string).collect(),
             agent_ids: need.skills.holders(nth).filter(|it| shown(it)).map(ToString::to_string).collect(),
-            needed_count: need.counts[nth].clone(),
+            needed_count: if need.unforecast.contains(&nth) { Vec::new() } else { need.counts[nth].clone() },
             scheduled_count: cover.skilled[nth].iter().map(|it| it.unsigned_abs()).collect(),
             missing_ms: missing.0,
             unstaffed_ms: unstaffed.0,

@@ -19,12 +19,14 @@ pub struct Need {
     pub skills: SkillMap,
     /// By set of skills, and quarter-hour from Monday's midnight on. Without a forecast there are no quarter-hours.
     pub counts: Vec<Vec<u32>>,
+    /// The skills whose counts are zero because none of their queues has a forecast.
+    pub unforecast: Vec<usize>,
 }
 
 impl Need {
     /// The need of a week without a forecast.
     pub fn unknown(skills: SkillMap) -> Self {
-        Self { counts: vec![Vec::new(); skills.sets.len()], skills }
+        Self { counts: vec![Vec::new(); skills.sets.len()], skills, unforecast: Vec::new() }
     }
 
     /// The agents of all skills in each quarter-hour.
@@ -124,7 +126,7 @@ impl Planner<'_> {
 }
 
 impl Cover<'_> {
-    /// The fewest further agents that would cover every skill in each quarter-hour.
+    /// The agents missing in each quarter-hour: the largest shortage of each pool, added up.
     pub fn missing(&self) -> Vec<u32> {
         let mut by_pool: BTreeMap<(usize, usize), u32> = BTreeMap::new();
         for gap in self.gaps() {

@@ -87,7 +87,7 @@ impl Centre {
 
     /// The need of a staff group with one skill.
     fn need(&self, week: &Week, counts: &[u32]) -> Need {
-        Need { skills: self.planner().skills(week), counts: vec![counts.to_vec()] }
+        Need { counts: vec![counts.to_vec()], ..Need::unknown(self.planner().skills(week)) }
     }
 
     fn scheduled(&self, week: &Week, draft: bool) -> Vec<i32> {

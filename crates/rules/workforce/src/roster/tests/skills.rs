@@ -60,7 +60,10 @@ fn staffed(calls: impl Fn(usize, usize) -> f64) -> Vec<StaffedQueue> {
 fn need_of(centre: &Centre, queues: &[StaffedQueue]) -> Need {
     let skills = centre.planner().skills(&centre.week());
     let needs = StaffingRules::default().need_by_skill(queues, &skills, 764).unwrap();
-    Need { skills, counts: needs.iter().map(|set| set.iter().map(|it| it.agent_count).collect()).collect() }
+    Need {
+        counts: needs.iter().map(|set| set.iter().map(|it| it.agent_count).collect()).collect(),
+        ..Need::unknown(skills)
+    }
 }
 
 fn morning_need(centre: &Centre, calls: [f64; 3]) -> Need {
