@@ -19003,7 +19003,7 @@ export interface components {
             date?: string;
             /** @description The start, in minutes after local midnight. */
             fromMinute?: number;
-            /** @description The agent whose skills and pay they have, `agt_…`; when empty, they serve every queue of the group. */
+            /** @description The agent whose skills, certifications and pay they have, `agt_…`; when empty, they serve every queue of the group. */
             likeAgentId?: string;
             /** @description The end, at most 1440. */
             toMinute?: number;
@@ -19216,7 +19216,10 @@ export interface components {
             leave: components["schemas"]["trunkline.workforce.v1.LeaveSpan"][];
             /** @description Unix times of the eight midnights from Monday to Monday. */
             midnightMs: string[];
-            /** @description The fewest further agents that would cover every skill in each quarter-hour; empty without a forecast. */
+            /**
+             * @description The agents missing in each quarter-hour: the largest shortage of any skill or combination. Skills that share no agents add
+             *     up. Empty without a forecast.
+             */
             missingCount: number[];
             /**
              * Format: uint64
@@ -19232,7 +19235,7 @@ export interface components {
              * @description Unix time of the last publication; zero for none.
              */
             publishedAtMs: string;
-            /** @description The agents on queue in each quarter-hour from Monday's midnight on. */
+            /** @description The agents on queue in each quarter-hour from Monday's midnight on, whatever their skills. */
             scheduledCount: number[];
             /**
              * Format: uint64
@@ -19815,7 +19818,7 @@ export interface components {
             missingMs: string;
             /** @description The names of the skills that its queues require. Where these do not tell it from the others, the names of the queues. */
             name: string;
-            /** @description The agents with it that its own contacts need in each quarter-hour; empty without a forecast. */
+            /** @description The agents with it that its own contacts need in each quarter-hour; empty when none of its queues has a forecast. */
             neededCount: number[];
             /** @description Its queues, `que_…`. */
             queueIds: string[];

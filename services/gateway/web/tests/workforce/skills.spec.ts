@@ -11,11 +11,31 @@ const SUPPORTERS = ['Anna', 'Ben', 'Carla', 'Dirk', 'Emma', 'Finn', 'Greta', 'Ha
 const idOf = (name: string) => `agt_${name.toLowerCase()}`;
 const csv = (lines: string[]) => Buffer.from(lines.join('\n')).toString('base64');
 
-/**
- * Publishes a week with calls from 09:00 to 17:00, and returns its dates. Support has one agent on Tuesday, and else eight.
- * Refunds has Mira, except on Saturday. Vera of support and Nina of refunds have no shifts.
- */
-async function publishWeek(cluster: Cluster): Promise<(day: number) => string> {
+interface Plan {
+  /** The skills of each further agent, by name. */
+  agents: [string, string][];
+  /** A half-hour's calls and their handle time in seconds. */
+  support: string;
+  refunds: string;
+  /** The agents who work on a day. */
+  working: (day: number) => string[];
+  shortfallCount: number;
+}
+
+/** Support has one agent on Tuesday, and else eight. Refunds has Mira, except on Saturday. Vera and Nina have no shifts. */
+const WITH_GAPS: Plan = {
+  agents: [...SUPPORTERS.map((it): [string, string] => [it, 'skl_portal-h1']), ['Nina', 'skl_portal-h2']],
+  support: '60,60',
+  refunds: '2,60',
+  working: (day) => [
+    ...SUPPORTERS.slice(0, day === TUESDAY ? 1 : undefined).map(idOf),
+    ...(day === SATURDAY ? [] : [MIRA.id]),
+  ],
+  shortfallCount: 2,
+};
+
+/** Publishes a week with calls and shifts from 09:00 to 17:00, and returns its dates. */
+async function publishWeek(cluster: Cluster, plan: Plan): Promise<(day: number) => string> {
   const monday = startOfWeek(parseDate(today()), 'en-GB').add({ weeks: 2 });
   const date = (days: number) => monday.add({ days }).toString();
   const planning = `operator:
@@ -24,15 +44,13 @@ async function publishWeek(cluster: Cluster): Promise<(day: number) => string> {
   const agent = (name: string, skill: string) =>
     `{ id: ${idOf(name)}, name: ${name}, sip_user: ${name}, sip_password: portal-test, skills: [${skill}] }`;
   cluster.document = cluster.document.replace('operator:\n', planning);
-  await cluster.add({
-    agents: [...SUPPORTERS.map((it) => agent(it, 'skl_portal-h1')), agent('Nina', 'skl_portal-h2')],
-  });
+  await cluster.add({ agents: plan.agents.map(([name, skills]) => agent(name, skills)) });
 
   const history = ['Date,Time,Queue,Offered,AHT (seconds)'];
   for (let days = 1; days <= 28; days++) {
     for (let half = 18; half < 34; half++) {
       const at = `${parseDate(today()).subtract({ days })},${String(half >> 1).padStart(2, '0')}:${half % 2 ? 30 : '00'}`;
-      history.push(`${at},Technical support,60,60`, `${at},Refunds,2,60`);
+      history.push(`${at},Technical support,${plan.support}`, `${at},Refunds,${plan.refunds}`);
     }
   }
   await cluster.post('/v1/companies/{company_id}/forecast/imports', {
@@ -42,20 +60,23 @@ async function publishWeek(cluster: Cluster): Promise<(day: number) => string> {
   });
 
   const shifts = [0, 1, 2, 3, 4, 5, 6].flatMap((day) =>
-    [...SUPPORTERS.slice(0, day === TUESDAY ? 1 : undefined).map(idOf), ...(day === SATURDAY ? [] : [MIRA.id])].map(
-      (id) => `${id},${date(day)},09:00,17:00`,
-    ),
+    plan.working(day).map((id) => `${id},${date(day)},09:00,17:00`),
   );
   const week = { staff_group_id: 'stg_helio', week: date(0) };
   const roster = '/v1/staff-groups/{staff_group_id}/rosters/{week}';
   await cluster.post(`${roster}/import`, { ...week, content: csv(['agent,date,start,end', ...shifts]) });
   await cluster.post(`${roster}/publication`, { ...week, author: 'portal test' });
-  await expect.poll(async () => (await cluster.get(roster, week)).shortfallCount).toBe(2);
+  await expect
+    .poll(async () => {
+      const { neededCount, shortfallCount } = await cluster.get(roster, week);
+      return neededCount.length > 0 && shortfallCount;
+    })
+    .toBe(plan.shortfallCount);
   return date;
 }
 
 test('a skill without an agent is named first, charted, offered and played @short', async ({ cluster, signIn }) => {
-  const date = await publishWeek(cluster);
+  const date = await publishWeek(cluster, WITH_GAPS);
   const page = await signIn('administrator', `/schedule?week=${date(0)}&skill=que_gone`);
   const verdict = page.getByRole('heading', { level: 1 });
   const choice = page.getByRole('group', { name: 'Skill' }).getByRole('button');
@@ -117,4 +138,21 @@ test('a skill without an agent is named first, charted, offered and played @shor
     await expect(rows.last()).not.toContainText('below the target');
     await expectAccessible(page);
   });
+});
+
+test('a covered skill whose agents a larger queue keeps busy is named', async ({ cluster, signIn }) => {
+  // Twenty erlangs and one: 27 agents are enough, and so are three of them for refunds.
+  const names = Array.from({ length: 27 }, (_, nth) => `Agent${nth}`);
+  const date = await publishWeek(cluster, {
+    agents: names.map((name, nth) => [name, nth < 3 ? 'skl_portal-h1, skl_portal-h2' : 'skl_portal-h1']),
+    support: '60,600',
+    refunds: '3,600',
+    working: () => names.map(idOf),
+    shortfallCount: 0,
+  });
+  const page = await signIn('administrator', `/schedule?week=${date(0)}`);
+  await expect(
+    page.getByText(/^Helio refunds has the agents that it needs, but is expected to reach \d+%/),
+  ).toBeVisible();
+  await expectAccessible(page);
 });

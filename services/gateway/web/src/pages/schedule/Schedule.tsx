@@ -21,6 +21,7 @@ import { CoverOffer } from './CoverOffer';
 import { DayShifts } from './DayShifts';
 import { dayAt, midnight } from './figures';
 import { Requests } from './Requests';
+import { ExpectedMiss } from './skills/ExpectedMiss';
 import { SkillChoice } from './skills/SkillChoice';
 import { skillWithQueue, withAgentsOf } from './skills/skills';
 import { Verdict } from './Verdict';
@@ -127,6 +128,7 @@ function WeekPage({ week, now, children }: { week: Week; now: number; children: 
         {roster && (
           <Suspense>
             {editing && <DraftActions week={week} roster={roster} />}
+            <ExpectedMiss week={week} roster={roster} />
             <SkillChoice roster={roster} chosen={skill} now={now} />
             <CoverChart week={week} roster={roster} skill={skill} day={day} now={now} />
             {editing ? (

@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 
 import type { Roster, SkillCover } from '../../../api/rosters';
-import { coverOf, skillWithQueue, stateOf, withAgentsOf, worstSkillsFirst } from './skills';
+import { coveredMisses, coverOf, skillWithQueue, stateOf, withAgentsOf, worstSkillsFirst } from './skills';
 
 const skill = (name: string, more: Partial<SkillCover> = {}): SkillCover => ({
   name,
@@ -51,4 +51,20 @@ test('a skill keeps its own agents and their shifts', () => {
   const roster = { agents: [ann, ben], shifts: [ben, ann, ben] } as Roster;
   expect(withAgentsOf(roster, skill('en', { agentIds: ['agt_ben'] }))).toEqual({ agents: [ben], shifts: [ben, ben] });
   expect(withAgentsOf(roster, undefined)).toBe(roster);
+});
+
+test('a covered skill is named when the played week is well below its target', () => {
+  const levels = { de: 7_600, en: 7_000, nl: 5_500, fr: 2_000 };
+  const played = Object.entries(levels).map(([name, level]) => ({
+    name,
+    queueIds: [`que_${name}`],
+    offeredCount: '1',
+    abandonedCount: '0',
+    targetBasisPoints: 8_000,
+    answerWaitMs: '0',
+    days: [],
+    serviceLevelBasisPoints: level,
+  }));
+  const skills = Object.keys(levels).map((name) => skill(name, { missingMs: name === 'fr' ? '900000' : '0' }));
+  expect(coveredMisses({ skills }, played).map((it) => it.name)).toEqual(['nl', 'en']);
 });

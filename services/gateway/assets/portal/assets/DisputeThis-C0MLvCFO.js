@@ -1,0 +1,1 @@
+export{t as DisputeThis}from"./DisputeThis-vx4j_Typ.js";

@@ -1,0 +1,1 @@
+export{t as EarlierThread}from"./EarlierThread-C1r4-xcU.js";

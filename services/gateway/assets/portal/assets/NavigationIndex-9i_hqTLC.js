@@ -1,1 +1,0 @@
-export{n as StandaloneIndex}from"./NavigationIndex-DMt8ctM5.js";

@@ -1,0 +1,1 @@
+export{t as SecretField}from"./SecretField-PIV9Pv1K.js";
