@@ -34,10 +34,20 @@ need_rtpengine() {
     chmod +x "$rtpengine"
 }
 
+need_ortools() {
+    local dir
+    dir=$(realpath -m "$(target)")/ortools
+    python=$dir/bin/python
+    need_venv
+    [[ -x $python ]] || python3 -m venv "$dir"
+    "$python" -m pip install --quiet --disable-pip-version-check --only-binary :all: ortools==9.15.6755 ||
+        stop "could not install OR-Tools; see above"
+}
+
 # The last command of every bench is an `exec`, so its exit code is that of ./dev.
 bench() {
     (($#)) || misused
-    local name=$1 data=${TRUNKLINE_DATA:-../shared/data} brokers calls release wrapper=()
+    local name=$1 data=${TRUNKLINE_DATA:-../shared/data} brokers calls python release wrapper=() product=(-p trunkline)
     release=$(target)/release
     shift
     case $name in
@@ -69,7 +79,10 @@ bench() {
         need_rtpengine
         set -- --rtpengine "$rtpengine" "$@" ;;
     webrtc | campaign) need_calls ;;
-    roster) set -- --data "$data/shift-scheduling" "$@" ;;
+    roster)
+        need_ortools
+        product=()
+        set -- --data "$data/shift-scheduling" --python "$python" "$@" ;;
     pacing)
         calls=$data/outbound-calls/bank_marketing_calls.csv
         [[ ! -f $calls ]] || set -- "$@" --talk-times "$calls" ;;
@@ -78,7 +91,7 @@ bench() {
     esac
     need_cargo
     say "building for release"
-    cargo build --locked --release -p trunkline -p trunkline-bench --features trunkline-bench/program
+    cargo build --locked --release "${product[@]}" -p trunkline-bench --features trunkline-bench/program
     # Each browser, visitor and call has sockets.
     ulimit -n "$(ulimit -Hn)"
     case $name in

@@ -160,7 +160,7 @@ build_all() {
 }
 
 lint_scripts() {
-    local linters python=(chaos/rounds/peers services/quality/tests/peers examples/voice-bot)
+    local linters python=(chaos/rounds/peers loadtest/bench/src/roster/week services/quality/tests/peers examples/voice-bot)
     linters=$(target)/python-linters
     shellcheck --external-sources dev .ci/run scripts/*.sh crates/invoices/tests/validators/ready chaos/rounds/peers/{ready,release} \
         crates/connectors/tests/peers/ready crates/keys/tests/peers/ready crates/places/tests/peers/ready \

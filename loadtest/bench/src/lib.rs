@@ -113,7 +113,7 @@ enum Bench {
     Rtp(rtp::Options),
     /// The dialler's pacer in simulated shifts, beside progressive dialling and a ratio controller.
     Pacing(pacing::Options),
-    /// The roster solver on the instances of Curtois and Qu.
+    /// The roster solver: a week of 500 agents with five skills beside OR-Tools CP-SAT, and the instances of Curtois and Qu.
     Roster(roster::Options),
     /// The search over one company's transcripts.
     Transcripts(transcripts::Options),

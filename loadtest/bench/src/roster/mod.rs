@@ -1,7 +1,9 @@
-//! `./dev bench roster`: the solver on the shift-scheduling instances of T. Curtois and R. Qu (schedulingbenchmarks.org).
+//! `./dev bench roster`: the solver on a week with skills, and on the shift-scheduling instances of T. Curtois and R. Qu
+//! (schedulingbenchmarks.org).
 
 mod check;
 mod instance;
+mod week;
 
 use std::path::PathBuf;
 use std::time::Instant;
@@ -37,10 +39,19 @@ pub struct Options {
     /// The folder with Instance1.txt and the others.
     #[arg(long)]
     data: PathBuf,
-    /// The instances, as 1,5,8. Without it, all.
+    /// A Python with OR-Tools.
+    #[arg(long)]
+    python: PathBuf,
+    /// Only the week with skills.
+    #[arg(long, conflicts_with = "instances")]
+    week: bool,
+    /// The week's need, in percent of the contracts' hours.
+    #[arg(long, default_value_t = 97)]
+    need_percent: u32,
+    /// Only these instances, as 1,5,8.
     #[arg(long, value_delimiter = ',')]
     instances: Vec<u32>,
-    /// The time for each instance.
+    /// The time for each instance, and for the week.
     #[arg(long, default_value_t = 60.0)]
     seconds: f64,
     /// The moves for each instance, instead of a time. The result is then repeatable.
@@ -57,15 +68,18 @@ pub struct Options {
     cold: f64,
 }
 
-/// Drafts each instance, checks the roster, and compares its cost with the best known one.
+/// Drafts the week beside its peer. Then drafts each instance, checks the roster, and compares its cost with the best known one.
 pub fn run(options: &Options, verdict: &mut BenchVerdict) -> Result<(), String> {
     if let Some(unknown) =
         options.instances.iter().find(|number| !INSTANCES.iter().any(|it| it.0 == **number))
     {
         return Err(format!("instance {unknown} has no best known cost"));
     }
+    if options.instances.is_empty() {
+        week::run(options, verdict).map_err(|why| format!("the week: {why}"))?;
+    }
     for known @ (number, ..) in INSTANCES {
-        if options.instances.is_empty() || options.instances.contains(&number) {
+        if (options.instances.is_empty() && !options.week) || options.instances.contains(&number) {
             measure(options, known, verdict).map_err(|why| format!("instance {number}: {why}"))?;
         }
     }
