@@ -26,8 +26,8 @@ pub fn with_work_rules(document: &str) -> String {
     document.replacen(anchor, &format!("{rosters}{anchor}"), 1)
 }
 
-/// With `simulated`, the agents that the demo plays are in a shift now. The others work four days in seven, early or late.
-/// Tomorrow has few early shifts, so that the page has a shortfall to cover.
+/// Agents work four days in seven, early or late. With `simulated`, those that the demo plays are in a shift now, and so have the
+/// days around it off. Tomorrow has few early shifts, and none in the travel team, so that the page has a shortfall to cover.
 pub async fn publish(cluster: &Cluster, simulated: bool) -> Result<(), Failure> {
     let (operator, now) = (cluster.rest(OPERATOR_KEY), unix_ms());
     let today = jiff::Timestamp::now().in_tz(ZONE).map_err(Failure::new)?.date();
@@ -46,11 +46,12 @@ pub async fn publish(cluster: &Cluster, simulated: bool) -> Result<(), Failure> 
         let mut shifts: Vec<Value> = Vec::new();
         for (nth, agent) in (0_i64..).zip(&agents) {
             for day in monday..monday + 7 {
-                let from = if agent.simulated || agent.id == ABSENT {
+                let from = if (agent.simulated || agent.id == ABSENT) && (day - weekday).abs() <= 1 {
                     let began = (now - (1 + nth % 9) * HOUR_MS / 3) / (HOUR_MS / 2) * (HOUR_MS / 2);
                     (simulated && day == weekday).then_some(began.max(at(day, 0, 0)?))
                 } else {
-                    let (early, thinned) = (nth % 2 == 0, day == weekday + 1 && nth % 8 != 0);
+                    let (early, thinned) =
+                        (nth % 2 == 0, day == weekday + 1 && (agent.team == 0 || nth % 8 != 0));
                     let works = (day + nth) % 7 < 4 && !(early && thinned) && !(simulated && day == weekday);
                     works.then_some(if early { at(day, 7, 0)? } else { at(day, 13, 30)? })
                 };

@@ -128,7 +128,7 @@ export const AGENT_ROWS: RowTests = {
     await openGroup(page, 'My shifts');
     const requests = page.getByRole('listitem').filter({ has: button(page, 'Withdraw') });
     // The last shift is in next week on any day, but the demo has asked to swap it.
-    await button(requests.filter({ hasText: '⇄' }), 'Withdraw').click();
+    await button(requests.filter({ hasText: /^Swap/ }), 'Withdraw').click();
     await expect(requests).toHaveCount(0);
     await button(page, /^Swap: /)
       .last()

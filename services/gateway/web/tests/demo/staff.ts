@@ -48,7 +48,7 @@ export const STAFF_ROWS: RowTests = {
       await button(page, 'Next week').click();
       await page.getByRole('heading', { name: /^Shifts on/ }).waitFor();
     }
-    await expect(page.locator('h1')).toContainText(/is \d+ agents? short/);
+    await expect(page.locator('h1')).toContainText(/^(No agent|\d+ agents? short) for /);
     await button(page, /^Offer \d+ extra shift/).click();
     await expect(
       page
