@@ -159,11 +159,8 @@ impl Workload {
         skills: Option<&SkillMap>,
     ) -> Vec<StaffedQueue> {
         let staffed = |queue: &Queue| {
-            // A queue's chats go by the capacity of the agents who can take them.
-            let holders = skills
-                .and_then(|it| Some(it.holders(it.skill_of(&queue.queue_id)?).collect::<BTreeSet<_>>()));
-            let able = |agent: &&Agent| holders.as_ref().is_none_or(|it| it.contains(&agent.agent_id));
-            let agents: Vec<&Agent> = self.agents.iter().filter(able).collect();
+            let agents = skills
+                .map_or_else(|| self.agents.iter().collect(), |it| it.serving(&queue.queue_id, &self.agents));
             let (company, forecaster) = self.companies.get(&queue.company_id)?;
             let series = forecaster.queues.get(&queue.queue_id)?;
             Some(StaffedQueue::new(company, queue, series, days.get(&queue.company_id)?, &agents))

@@ -11,7 +11,7 @@ mod tests;
 use std::collections::{BTreeMap, BTreeSet};
 
 use trunkline_directory_rules::Directory;
-use trunkline_model::facts::Queue;
+use trunkline_model::facts::{Agent, Queue};
 use trunkline_model::vocabulary::{AgentId, QueueId, StaffGroupId, Timestamp};
 
 pub(crate) use self::eligibility::Eligibility;
@@ -119,6 +119,13 @@ impl SkillMap {
     pub fn holders(&self, skill: usize) -> impl Iterator<Item = &AgentId> {
         let holds = move |days: &[usize]| days.iter().any(|it| self.profiles[*it].contains(&skill));
         self.agents.iter().filter(move |(_, days)| holds(days)).map(|(agent_id, _)| agent_id)
+    }
+
+    /// Those of `agents` that can serve a queue on any of the days. The need for its chats goes by their capacity.
+    pub fn serving<'a>(&self, queue_id: &QueueId, agents: &'a [Agent]) -> Vec<&'a Agent> {
+        let holders: BTreeSet<_> =
+            self.skill_of(queue_id).into_iter().flat_map(|it| self.holders(it)).collect();
+        agents.iter().filter(|it| holders.contains(&it.agent_id)).collect()
     }
 
     /// The sets that share no agent with each other, and have all skills between them. The group's need is the sum of theirs.

@@ -109,6 +109,17 @@ fn queues_with_the_same_agents_are_one_skill_named_after_them() {
 }
 
 #[test]
+fn a_queue_is_served_by_the_agents_with_its_skill() {
+    let centre = centre("a:de b:en c:de+en");
+    let agents: Vec<Agent> = centre.directory.agents(centre.now).cloned().collect();
+    let skills = centre.planner().skills(&centre.week());
+    let names = |queue_id| {
+        skills.serving(&id(queue_id), &agents).iter().map(|it| it.name.as_str()).collect::<String>()
+    };
+    assert_eq!(["que_de", "que_en", "que_fr"].map(names), ["ac", "bc", ""]);
+}
+
+#[test]
 fn a_step_widens_a_skill_only_if_it_begins_while_an_answer_is_in_time() {
     for (after_secs, holder_count) in [(10, 2), (20, 1)] {
         let (mut centre, mut french) = (centre("a:de b:en c:fr"), queue("fr", "skl_fr"));
