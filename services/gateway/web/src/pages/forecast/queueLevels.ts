@@ -18,7 +18,7 @@ export const misses = (it: Judged): boolean => marginOf(it) < 0;
 export const worstDay = (it: Pick<WhatIfQueues, 'days'>): WhatIfDay | undefined =>
   it.days.filter(played).toSorted((one, other) => levelOf(one) - levelOf(other))[0];
 
-const worstFirst = (rows: WhatIfQueues[]) =>
+export const worstFirst = (rows: WhatIfQueues[]): WhatIfQueues[] =>
   rows.toSorted((one, other) => marginOf(one) - marginOf(other) || compareNames(one.name, other.name));
 
 /** The skills and the queues, furthest below their targets first. A list that only repeats another table is empty. */

@@ -53,8 +53,8 @@ test('a skill keeps its own agents and their shifts', () => {
   expect(withAgentsOf(roster, undefined)).toBe(roster);
 });
 
-test('a covered skill is named when the played week is well below its target', () => {
-  const levels = { de: 7_600, en: 7_000, nl: 5_500, fr: 2_000 };
+test('a covered skill is named when the played week is below its target', () => {
+  const levels = { de: 8_000, en: 7_900, nl: 5_500, fr: 2_000 };
   const played = Object.entries(levels).map(([name, level]) => ({
     name,
     queueIds: [`que_${name}`],

@@ -3,6 +3,7 @@
 import type { WhatIfQueues } from '../../../api/reports/forecast';
 import type { Roster, SkillCover } from '../../../api/rosters';
 import { compareNames } from '../../../format/text';
+import { misses, worstFirst } from '../../forecast/queueLevels';
 
 /** The skills that the page tells apart. A single skill is the whole group. */
 export const skillsOf = (roster: Pick<Roster, 'skills'>): SkillCover[] =>
@@ -27,20 +28,13 @@ export function stateOf(skill: SkillCover): { state: 'unknown' | 'unstaffed' | '
   return { state: Number(skill.missingMs) > 0 ? 'missing' : 'covered', ms: Number(skill.missingMs) };
 }
 
-/** One run of a week varies by some points, so only a miss beyond that is named. */
-const MISS_BASIS_POINTS_MIN = 500;
-
-const miss = (it: WhatIfQueues) => it.targetBasisPoints - (it.serviceLevelBasisPoints ?? it.targetBasisPoints);
-
 /** The played skills that lack no agent and miss their target, the worst first. */
 export function coveredMisses(roster: Pick<Roster, 'skills'>, played: WhatIfQueues[]): WhatIfQueues[] {
   const covered = (it: WhatIfQueues) => {
     const skill = skillWithQueue(roster, it.queueIds[0]);
     return skill !== undefined && stateOf(skill).state === 'covered';
   };
-  return played
-    .filter((it) => miss(it) >= MISS_BASIS_POINTS_MIN && covered(it))
-    .toSorted((one, other) => miss(other) - miss(one));
+  return worstFirst(played.filter((it) => misses(it) && covered(it)));
 }
 
 /** The chart's figures. The group can miss agents of a skill while it has enough in all, so only the server knows how many. */
