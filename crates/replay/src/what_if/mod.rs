@@ -52,7 +52,7 @@ pub struct RosteredAgent {
 }
 
 impl RosteredAgent {
-    /// An agent without breaks, who is certified for every company.
+    /// An agent with every certification and no breaks.
     pub fn new(agent: Agent, on_queue: Vec<Shift>) -> Self {
         Self { agent, on_queue, off_queue: Vec::new(), certified_until: BTreeMap::new() }
     }

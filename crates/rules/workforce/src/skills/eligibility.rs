@@ -49,7 +49,7 @@ impl<'a> Eligibility<'a> {
     /// Whether an agent has the skills, the channel and the certification for each of [`group_queues`].
     pub fn served(&self, agent_id: &AgentId) -> Vec<bool> {
         let (directory, at) = (self.directory, self.instants[0]);
-        // An agent who has left did cover the shifts that are over.
+        // A removed agent's past shifts still count.
         let agent =
             if self.over { directory.last_agent(agent_id, at) } else { directory.agent(agent_id, at) };
         let serves = |(queue, steps): &(&Queue, Vec<Queue>)| {

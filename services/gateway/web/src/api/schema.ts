@@ -34117,7 +34117,7 @@ export interface operations {
                 pageSize?: number;
                 /** @description `next_page_token` of the previous page; empty for the first page. */
                 pageToken?: string;
-                /** @description Only agents who can serve one of these queues, `que_…`; all agents when empty. */
+                /** @description Only agents of one of these queues, `que_…`; all agents when empty. */
                 queueIds?: string[];
                 /** @description Unix time of the end. */
                 toMs?: string;
