@@ -430,7 +430,7 @@ parts! {
         pay: Option<Text> = NOTHING, "text";
         /// Its work rules. Without it, the first of `operator.rosters.work_rules`.
         work_rules: Option<Text> = NOTHING, "`wrk_…`";
-        /// Its working time by contract. The solver aims at it, and no roster exceeds it.
+        /// Its working time by contract. The solver aims at it, and more is [overtime](configure/workforce.md#overtime-and-the-balance).
         weekly_hours: Option<Text> = NOTHING, "span, as `38h30m`";
     }
 

@@ -161,6 +161,16 @@ impl Field for Option<Timestamp> {
     }
 }
 
+impl Field for Option<Millis> {
+    type Wire = Option<i64>;
+    fn to_wire(&self) -> Option<i64> {
+        self.map(|span| span.0)
+    }
+    fn from_wire(wire: Option<i64>, _: &'static str) -> Result<Self, DecodeError> {
+        Ok(wire.map(Millis))
+    }
+}
+
 /// A time that is zero when there is none.
 pub(super) fn or_zero(at: &Option<Timestamp>) -> i64 {
     at.map_or(0, |at| at.0)

@@ -1,7 +1,9 @@
 //! Reads work rules, shift templates and the rules of adherence.
 
 use serde_saphyr::Spanned;
-use trunkline_model::facts::{AdherenceRules, BreakRule, Rostering, ShiftTemplate, TemplateBreak, WorkRules};
+use trunkline_model::facts::{
+    AdherenceRules, BalancePeriod, BreakRule, Rostering, ShiftTemplate, TemplateBreak, WorkRules,
+};
 use trunkline_model::vocabulary::Millis;
 
 use super::{Lower, unplaced};
@@ -60,6 +62,16 @@ impl Lower {
                 node.without_break_max.as_ref(),
                 preset.stretch_ms_max,
             ),
+            overtime_ms_max: node.overtime_max.as_ref().map(|it| self.span(at, "overtime_max", it)),
+            balance_period: node.balance_period.as_ref().map(|it| {
+                self.read(format!("{at}.balance_period"), it, BalancePeriod::Month, |text| {
+                    let found = BalancePeriod::ALL.into_iter().find(|it| it.as_str() == text);
+                    found.ok_or_else(|| {
+                        format!("`{text}` is no period: expected `month`, `quarter`, `half_year` or `year`")
+                    })
+                })
+            }),
+            balance_ms_max: node.balance_max.as_ref().map(|it| self.span(at, "balance_max", it)),
         }
     }
 

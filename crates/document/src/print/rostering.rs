@@ -1,7 +1,7 @@
 //! Writes work rules, shift templates and the rules of adherence. A preset is written as its values.
 
 use trunkline_directory_rules::span_text;
-use trunkline_model::facts::{AdherenceRules, BreakRule, Rostering, ShiftTemplate, WorkRules};
+use trunkline_model::facts::{AdherenceRules, BalancePeriod, BreakRule, Rostering, ShiftTemplate, WorkRules};
 
 use super::tree::{Map, span};
 
@@ -27,6 +27,9 @@ fn work_rules(it: &WorkRules) -> Map {
         .span("day_max", it.day_ms_max, 0)
         // In hours, since 48 of them are no two days of work.
         .optional("week_max", (it.week_ms_max.0 != 0).then(|| span_text(it.week_ms_max)))
+        .optional("overtime_max", it.overtime_ms_max.map(span_text))
+        .optional("balance_period", it.balance_period.map(BalancePeriod::as_str))
+        .optional("balance_max", it.balance_ms_max.map(span_text))
         .span("rest_min", it.rest_ms_min, 0)
         .count("work_days_max", it.work_day_count_max, 0)
         .count("days_off_min", it.off_day_count_min, 0)

@@ -26,6 +26,12 @@ parts! {
         day_max: Option<Text> = NOTHING, "span";
         /// The most work in the shifts that start from Monday to Sunday.
         week_max: Option<Text> = NOTHING, "span";
+        /// The most [overtime](configure/workforce.md#overtime-and-the-balance) in a week. `0s` allows none.
+        overtime_max: Option<Text> = NOTHING, "span";
+        /// The period over which an agent's hours are balanced. Without it, no balance is kept.
+        balance_period: Option<Text> = NOTHING, "`month`, `quarter`, `half_year` or `year`";
+        /// The balance above which no further overtime is allowed. With `0s`, overtime only makes up for missing hours.
+        balance_max: Option<Text> = NOTHING, "span";
         /// The least rest between two shifts.
         rest_min: Option<Text> = NOTHING, "span";
         /// The most working days in a row.

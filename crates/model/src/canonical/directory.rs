@@ -6,7 +6,7 @@ use crate::facts::*;
 use crate::vocabulary::*;
 
 crate::canonical! {
-    checksum 808874
+    checksum 522148
     records {
         AdherenceRules { tolerance_ms, target_basis_points, outside_counted, break_reasons, training_reasons }
         Ageing { every_ms, by, most }
@@ -225,8 +225,8 @@ crate::canonical! {
         }
         WorkRules {
             work_rule_id, day_ms_max, week_ms_max, rest_ms_min, work_day_count_max, off_day_count_min, weekend_count_max, breaks,
-            break_ms_min, stretch_ms_max
-        }
+            break_ms_min, stretch_ms_max; overtime_ms_max, balance_period, balance_ms_max
+        } + { "overtime_ms_max": overtime_ms_max, "balance_period": balance_period, "balance_ms_max": balance_ms_max }
         WrapUpCode { code, meaning }
     }
     choices {
@@ -234,6 +234,7 @@ crate::canonical! {
         AlertKind { LongWait, QueueStopped, InboxFailing, ServiceLevel, CertificationsEnding, Unreachable, LongBreak }
         AnswerKind { Yes, No, Scale, Choice }
         ApprovalScope { Scripts, Hours, WrapUpCodes, Forms, Approvals, Articles }
+        BalancePeriod { Month, Quarter, HalfYear, Year }
         BandRule { Graduated, Volume }
         Boundary { Split, Start }
         CalledFirst { Agent, Caller }

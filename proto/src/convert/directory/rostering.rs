@@ -1,8 +1,10 @@
 //! Converts work rules, shift templates and the rules of adherence.
 
-use trunkline_model::facts::{AdherenceRules, BreakRule, Rostering, ShiftTemplate, TemplateBreak, WorkRules};
+use trunkline_model::facts::{
+    AdherenceRules, BalancePeriod, BreakRule, Rostering, ShiftTemplate, TemplateBreak, WorkRules,
+};
 
-use crate::convert::{DecodeError, Field};
+use crate::convert::{DecodeError, Field, WireEnum};
 use crate::directory::v1 as wire;
 
 /// Absent while nothing is defined, so that such an operator keeps its bytes.
@@ -27,6 +29,18 @@ impl Field for Rostering {
     }
 }
 
+impl Field for Option<BalancePeriod> {
+    type Wire = i32;
+
+    fn to_wire(&self) -> i32 {
+        self.map_or(0, WireEnum::to_number)
+    }
+
+    fn from_wire(wire: i32, field: &'static str) -> Result<Self, DecodeError> {
+        if wire == 0 { Ok(None) } else { BalancePeriod::from_number(wire, field).map(Some) }
+    }
+}
+
 message!(WorkRules {
     work_rule_id,
     day_ms_max,
@@ -37,8 +51,12 @@ message!(WorkRules {
     weekend_count_max,
     breaks,
     break_ms_min,
-    stretch_ms_max
+    stretch_ms_max,
+    overtime_ms_max,
+    balance_period,
+    balance_ms_max
 });
+values!(BalancePeriod as wire::BalancePeriod [Month, Quarter, HalfYear, Year]);
 repeated!(WorkRules);
 message!(BreakRule { above_ms, length_ms });
 repeated!(BreakRule);

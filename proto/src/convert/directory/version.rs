@@ -3,7 +3,7 @@
 use trunkline_model::facts::calendar::parse_date;
 use trunkline_model::facts::{
     Activity, AlertThresholds, ApprovalScope, DefinitionKind, DirectoryFact, Measure, Price, PricedPer, Role,
-    Tariff, Trunk, WrapUpMode,
+    Tariff, Trunk, WorkRules, WrapUpMode,
 };
 use trunkline_model::vocabulary::{
     AlertKind, Channel, LEVEL_MAX, Millis, QueuePlan, RecordingRule, Share, SkillLevel, StepAction, Term,
@@ -58,6 +58,7 @@ use crate::convert::quality::has_choices_or_guidance;
 /// Version 35: flows have voice bots, companies allow them, and contracts price their time; an older reader knows none of it.
 /// Version 36: companies have interpreter lines, and contracts price their time; an older reader knows neither.
 /// Version 37: companies consent to drafts by a language model; an older directory would drop the consent.
+/// Version 38: work rules limit overtime and keep a balance of hours; an older directory would drop both.
 pub(super) fn version_of(fact: &DirectoryFact) -> u32 {
     let below = |skill: &SkillLevel| skill.level < LEVEL_MAX;
     let plain_trunk =
@@ -68,7 +69,10 @@ pub(super) fn version_of(fact: &DirectoryFact) -> u32 {
         |it: &Tariff| !it.credits_include_top_up && !it.prices.iter().any(|it| it.bands_count_free);
     let of_bots = |it: &Price| it.measure == Measure::BotTime || it.activities.contains(&Activity::Bot);
     let of_interpreters = |it: &Price| it.measure == Measure::InterpreterTime;
+    let of_overtime = |it: &WorkRules| it.overtime_ms_max.is_some() || it.balance_period.is_some();
     match fact {
+        DirectoryFact::OperatorDefined(it) if it.rostering.work_rules.iter().any(of_overtime) => 38,
+        DirectoryFact::ChangeProposed(it) if it.facts.iter().any(|it| version_of(it) == 38) => 38,
         DirectoryFact::CompanyDefined(it) if it.drafts.is_some() => 37,
         DirectoryFact::ChangeProposed(it) if it.facts.iter().any(|it| version_of(it) == 37) => 37,
         DirectoryFact::CompanyDefined(it) if !it.interpreter_lines.is_empty() => 36,

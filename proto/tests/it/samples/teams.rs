@@ -1,10 +1,11 @@
 //! Teams, limited supervisors, alert thresholds, uploads, secrets and saved views.
 
 use trunkline_model::facts::{
-    Agent, AlertThresholds, AudioSamples, Company, DirectoryFact, Lending, Operator, Person, Prompt, Role,
-    Rostering, SavedView, Site, StaffGroup, Team, WorkRules,
+    Agent, AlertThresholds, AudioSamples, BalancePeriod, Company, DirectoryFact, Lending, Operator, Person,
+    Prompt, Role, Rostering, SavedView, Site, StaffGroup, Team, WorkRules,
 };
 use trunkline_model::samples;
+use trunkline_model::vocabulary::Millis;
 
 use super::{Sample, id};
 
@@ -66,6 +67,22 @@ pub fn teams() -> Vec<Sample<DirectoryFact>> {
             DirectoryFact::OperatorDefined(Operator {
                 rostering: Rostering {
                     work_rules: vec![WorkRules::germany(id("wrk_germany"))],
+                    ..Rostering::default()
+                },
+                ..samples::operator()
+            }),
+            "operator opr_northwind defined, months in Europe/Berlin",
+        ),
+        (
+            "overtime",
+            DirectoryFact::OperatorDefined(Operator {
+                rostering: Rostering {
+                    work_rules: vec![WorkRules {
+                        overtime_ms_max: Some(Millis::ZERO),
+                        balance_period: Some(BalancePeriod::Quarter),
+                        balance_ms_max: Some(Millis(72_000_000)),
+                        ..WorkRules::germany(id("wrk_germany"))
+                    }],
                     ..Rostering::default()
                 },
                 ..samples::operator()

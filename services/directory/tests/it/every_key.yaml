@@ -34,7 +34,7 @@ operator:
     - { id: scd_late, title: Late, teams: [tem_late], evaluations_min: 2, bonus: 300 EUR,
         parts: [{ metric: quality, floor: 70 %, target: 90.5 % }, { metric: results, weight: 10, floor: 30, target: 50, wrap_up_codes: [sold] }] }
   rosters:
-    work_rules: [{ id: wrk_germany, preset: germany, days_off_min: 2, weekends_max: 3 }]
+    work_rules: [{ id: wrk_germany, preset: germany, days_off_min: 2, weekends_max: 3, overtime_max: 0s, balance_period: half_year, balance_max: 48h }]
     shift_templates: [{ starts: 07:00-09:00, every: 30m, length: 8h45m, breaks: [15m, 30m], staff_groups: [stg_bank] }]
     adherence: { tolerance: 2m, target: 92 %, count_outside_shift: true, break_reasons: [lunch], training_reasons: [coaching] }
   staff_groups:

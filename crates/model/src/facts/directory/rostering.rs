@@ -34,6 +34,11 @@ pub struct WorkRules {
     pub breaks: Vec<BreakRule>,
     pub break_ms_min: Millis,
     pub stretch_ms_max: Millis,
+    /// The most overtime in a week. Here zero is a limit.
+    pub overtime_ms_max: Option<Millis>,
+    pub balance_period: Option<BalancePeriod>,
+    /// The balance above which no further overtime is allowed. Here zero is a limit.
+    pub balance_ms_max: Option<Millis>,
 }
 
 impl WorkRules {
@@ -49,6 +54,9 @@ impl WorkRules {
             breaks: Vec::new(),
             break_ms_min: Millis::ZERO,
             stretch_ms_max: Millis::ZERO,
+            overtime_ms_max: None,
+            balance_period: None,
+            balance_ms_max: None,
         }
     }
 
@@ -74,6 +82,37 @@ impl WorkRules {
     /// The break time that so much work needs.
     pub fn break_for(&self, work: Millis) -> Millis {
         self.breaks.iter().filter(|it| work > it.above_ms).map(|it| it.length_ms).max().unwrap_or_default()
+    }
+}
+
+/// The calendar period at whose start an agent's balance of hours is zero.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub enum BalancePeriod {
+    Month,
+    Quarter,
+    HalfYear,
+    Year,
+}
+
+impl BalancePeriod {
+    pub const ALL: [Self; 4] = [Self::Month, Self::Quarter, Self::HalfYear, Self::Year];
+
+    pub const fn as_str(self) -> &'static str {
+        match self {
+            Self::Month => "month",
+            Self::Quarter => "quarter",
+            Self::HalfYear => "half_year",
+            Self::Year => "year",
+        }
+    }
+
+    pub const fn month_count(self) -> i8 {
+        match self {
+            Self::Month => 1,
+            Self::Quarter => 3,
+            Self::HalfYear => 6,
+            Self::Year => 12,
+        }
     }
 }
 

@@ -27,7 +27,13 @@ pub(super) fn rules_text(it: &WorkRules) -> String {
         .breaks
         .iter()
         .map(|it| format!("break {} above {}", span_text(it.length_ms), span_text(it.above_ms)));
-    format!("{} ({})", it.work_rule_id, spans.chain(counts).chain(breaks).collect::<Vec<_>>().join("; "))
+    let overtime = [
+        it.overtime_ms_max.map(|it| format!("overtime_max {}", span_text(it))),
+        it.balance_period.map(|it| format!("balance_period {}", it.as_str())),
+        it.balance_ms_max.map(|it| format!("balance_max {}", span_text(it))),
+    ];
+    let keys: Vec<String> = spans.chain(counts).chain(breaks).chain(overtime.into_iter().flatten()).collect();
+    format!("{} ({})", it.work_rule_id, keys.join("; "))
 }
 
 pub(super) fn template_text(it: &ShiftTemplate) -> String {

@@ -8,6 +8,7 @@ use super::Check;
 const QUARTER: Millis = Millis::from_secs(900);
 const DAY: Millis = Millis::from_secs(86_400);
 const WEEK: Millis = Millis::from_secs(7 * 86_400);
+const BALANCE_MAX: Millis = Millis::from_secs(1_000 * 3_600);
 /// The most starts of all templates together. The solver's tables grow with its square.
 const START_COUNT_MAX: usize = 200;
 
@@ -64,11 +65,16 @@ impl Check<'_> {
         for (key, span, most) in [
             ("day_max", it.day_ms_max, DAY),
             ("week_max", it.week_ms_max, WEEK),
+            ("overtime_max", it.overtime_ms_max.unwrap_or_default(), WEEK),
+            ("balance_max", it.balance_ms_max.unwrap_or_default(), BALANCE_MAX),
             ("rest_min", it.rest_ms_min, DAY),
             ("break_min", it.break_ms_min, DAY),
             ("without_break_max", it.stretch_ms_max, DAY),
         ] {
             self.span(format!("{at}.{key}"), span, Millis::ZERO, most);
+        }
+        if it.balance_ms_max.is_some() && it.balance_period.is_none() {
+            self.problem(format!("{at}.balance_max"), "a limit of the balance needs a balance_period");
         }
         for (nth, pause) in it.breaks.iter().enumerate() {
             self.span(format!("{at}.breaks[{nth}].length"), pause.length_ms, Millis::ZERO, DAY);
