@@ -16,7 +16,7 @@ use trunkline_runtime::paging::{PageSizes, Pager};
 use trunkline_workforce_api::v1::adherence_service_server::AdherenceService;
 use trunkline_workforce_api::v1::{self as wire, AdherenceState};
 use trunkline_workforce_rules::roster::adherence::{
-    Actual, ActualSpan, Adherence, AgentPlan, Exception, NEAR_SHIFT, Planned,
+    Actual, ActualSpan, Adherence, AgentPlan, Exception, ExceptionPart, NEAR_SHIFT, Planned,
 };
 use trunkline_workforce_rules::roster::{DAY, Planner, Rejection};
 
@@ -227,20 +227,23 @@ fn view(
     (from, to): Period,
     now: Timestamp,
 ) -> Option<wire::AgentAdherence> {
-    let exception = |it: &Exception| {
+    let part = |it: &ExceptionPart| {
         let (planned, actual) = states(it.planned, it.actual.as_ref());
+        let reason =
+            if let Some(Actual::Paused(reason)) = &it.actual { reason.clone() } else { String::new() };
+        wire::ExceptionPart { from_ms: it.from.0, to_ms: it.to.0, planned, actual, reason }
+    };
+    let exception = |it: &Exception| {
+        let wire::ExceptionPart { planned, actual, reason, .. } = it.longest().map(part).unwrap_or_default();
         wire::AdherenceException {
             from_ms: it.from.0,
             to_ms: it.to.0,
             planned,
             actual,
-            reason: if let Some(Actual::Paused(reason)) = &it.actual {
-                reason.clone()
-            } else {
-                String::new()
-            },
+            reason,
             excused: it.excused == it.to.since(it.from),
             ongoing: it.to == now,
+            parts: it.parts.iter().map(part).collect(),
         }
     };
     let (planned, actual) =

@@ -1,5 +1,7 @@
 //! Adherence and conformance: the published roster, laid over the spans of an agent's timesheet.
 
+use std::collections::BTreeMap;
+
 use trunkline_model::facts::AdherenceRules;
 use trunkline_model::facts::workforce::PlannedKind;
 use trunkline_model::vocabulary::{Millis, Timestamp};
@@ -10,7 +12,7 @@ use super::{Excuse, ShiftVersion};
 pub const NEAR_SHIFT: Millis = Millis::from_secs(12 * 3_600);
 
 /// What a signed-in agent does.
-#[derive(Debug, Clone, PartialEq, Eq)]
+#[derive(Debug, Clone, PartialEq, Eq, PartialOrd, Ord)]
 pub enum Actual {
     Engaged,
     Idle,
@@ -27,7 +29,7 @@ pub struct ActualSpan {
 }
 
 /// What the roster says of an instant.
-#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+#[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
 pub enum Planned {
     OnQueue,
     /// A break or training.
@@ -42,12 +44,35 @@ pub enum Planned {
 pub struct Exception {
     pub from: Timestamp,
     pub to: Timestamp,
-    /// What was planned at its end.
-    pub planned: Planned,
-    /// What the agent did at its end; `None` is signed out.
-    pub actual: Option<Actual>,
+    /// In order and without gaps; at least one.
+    pub parts: Vec<ExceptionPart>,
     /// The excused part of it.
     pub excused: Millis,
+}
+
+impl Exception {
+    /// A part that names it: what the agent did longest, and what was planned for most of that time.
+    pub fn longest(&self) -> Option<&ExceptionPart> {
+        let mut totals: BTreeMap<_, Millis> = BTreeMap::new();
+        for (part, planned) in self.parts.iter().flat_map(|it| [(it, None), (it, Some(it.planned))]) {
+            let total = totals.entry((&part.actual, planned)).or_default();
+            *total = *total + part.to.since(part.from);
+        }
+        self.parts
+            .iter()
+            .rev()
+            .max_by_key(|it| [None, Some(it.planned)].map(|planned| totals[&(&it.actual, planned)]))
+    }
+}
+
+/// A part of an exception in which neither the plan nor the agent's state changed.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub struct ExceptionPart {
+    pub from: Timestamp,
+    pub to: Timestamp,
+    pub planned: Planned,
+    /// `None` is signed out, and all time on queue is [`Actual::Idle`].
+    pub actual: Option<Actual>,
 }
 
 /// An agent's figures for a period.
@@ -91,8 +116,7 @@ impl AgentPlan {
             .collect();
         edges.sort_unstable();
         edges.dedup();
-        // Each with its part in the period that lies outside shifts.
-        let mut exceptions: Vec<(Exception, Millis)> = Vec::new();
+        let mut parts: Vec<ExceptionPart> = Vec::new();
         for (from, to) in edges.windows(2).map(|it| (it[0], it[1])) {
             let Some(planned) = plan.iter().find(|it| it.0 <= from && from < it.1).map(|it| it.2) else {
                 continue;
@@ -114,25 +138,26 @@ impl AgentPlan {
                 Planned::Off => !(on_queue && rules.outside_counted),
             };
             if !adheres {
-                let (from, outside) = exceptions
-                    .pop_if(|it| it.0.to == from)
-                    .map_or((from, Millis::ZERO), |(it, outside)| (it.from, outside));
-                let exception =
-                    Exception { from, to, planned, actual: actual.cloned(), excused: Millis::ZERO };
-                exceptions.push((exception, outside + share(planned == Planned::Off)));
+                let actual = if on_queue { Some(Actual::Idle) } else { actual.cloned() };
+                let before = parts.pop_if(|it| it.to == from && it.planned == planned && it.actual == actual);
+                parts.push(ExceptionPart { from: before.map_or(from, |it| it.from), to, planned, actual });
             }
         }
-        for (it, outside) in
-            exceptions.into_iter().filter(|(it, _)| it.to.since(it.from) > rules.tolerance_ms)
-        {
-            let (from, to) = (it.from.max(period.0), it.to.min(period.1));
-            sum.planned = sum.planned + outside;
-            sum.exceptions.extend((from < to).then(|| Exception {
-                from,
-                to,
-                excused: self.excused(from, to),
-                ..it
-            }));
+        for run in parts.chunk_by(|one, next| one.to == next.from) {
+            let (from, to) = (run[0].from, run[run.len() - 1].to);
+            if to.since(from) <= rules.tolerance_ms || overlap((from, to), period) == Millis::ZERO {
+                continue;
+            }
+            let clipped = |it: &ExceptionPart| ExceptionPart {
+                from: it.from.max(period.0),
+                to: it.to.min(period.1),
+                ..it.clone()
+            };
+            let parts: Vec<ExceptionPart> = run.iter().map(clipped).filter(|it| it.from < it.to).collect();
+            let outside = parts.iter().filter(|it| it.planned == Planned::Off).map(|it| it.to.since(it.from));
+            sum.planned = sum.planned + outside.sum();
+            let (from, to) = (from.max(period.0), to.min(period.1));
+            sum.exceptions.push(Exception { from, to, parts, excused: self.excused(from, to) });
         }
     }
 

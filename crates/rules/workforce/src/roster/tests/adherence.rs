@@ -6,8 +6,8 @@ use trunkline_model::vocabulary::Millis;
 use super::{Centre, germany};
 use crate::roster::adherence::{Actual, ActualSpan, Adherence, AgentPlan};
 
-/// Anna's Monday in minutes: planned, in exceptions, excused, on queue, and planned on queue. `day` is `09:04 idle,11:00 out`.
-fn minutes(centre: &Centre, rules: &AdherenceRules, day: &str) -> [i64; 5] {
+/// Anna's Monday, judged in two parts as a month is. `day` is `09:04 idle,11:00 out`.
+fn judged(centre: &Centre, rules: &AdherenceRules, day: &str) -> Adherence {
     let (week, anna) = (centre.week(), id("agt_anna"));
     let at =
         |text: &str| week.at(0, text[..2].parse::<u16>().unwrap() * 60 + text[3..5].parse::<u16>().unwrap());
@@ -27,11 +27,17 @@ fn minutes(centre: &Centre, rules: &AdherenceRules, day: &str) -> [i64; 5] {
         versions: centre.planner().rosters.versions(&anna, period.0, period.1).cloned().collect(),
         excuses: centre.planner().rosters.excuses(&anna),
     };
-    // In two parts, as a month is.
+
     let (mut sum, cut) = (Adherence::default(), week.at(0, 542));
     for part in [(period.0, cut), (cut, period.1)] {
         plan.judge(rules, &spans, period, part, &mut sum);
     }
+    sum
+}
+
+/// In minutes: planned, in exceptions, excused, on queue, and planned on queue.
+fn minutes(centre: &Centre, rules: &AdherenceRules, day: &str) -> [i64; 5] {
+    let sum = judged(centre, rules, day);
     let exceptions: Millis = sum.exceptions.iter().map(|it| it.to.since(it.from)).sum();
     let excused: Millis = sum.exceptions.iter().map(|it| it.excused).sum();
     [sum.planned, exceptions, excused, sum.on_queue, sum.planned_on_queue].map(|it| it.0 / 60_000)
@@ -108,4 +114,32 @@ fn a_later_change_of_the_roster_leaves_the_past_and_an_excuse_is_counted_apart()
     };
     centre.fold([(530, 555), (550, 560)].map(excuse));
     assert_eq!(minutes(&centre, &rules, day), [180, 30, 20, 150, 180]);
+}
+
+#[test]
+fn an_exception_is_named_by_its_longest_state_and_lists_its_parts() {
+    let rules = AdherenceRules { training_reasons: vec!["meeting".to_owned()], ..AdherenceRules::default() };
+    for (day, name, minutes) in [
+        ("10:20 lunch,10:21 idle,11:00 lunch,11:15 idle,13:00 out", "OnQueue None", vec![20, 1]),
+        // Each part is within the tolerance, and their sum is not.
+        ("10:01 lunch,10:02 idle,11:00 lunch,11:15 idle,13:00 out", "OnQueue None", vec![1, 1]),
+        ("10:04 lunch,10:10 out,10:14 idle,11:00 lunch,11:15 idle,13:00 out", "OnQueue None", vec![4, 6, 4]),
+        (
+            "10:00 idle,10:58 meeting,11:16 idle,13:00 out",
+            r#"Activity(Break) Some(Paused("meeting"))"#,
+            vec![2, 15, 1],
+        ),
+        ("10:00 idle,11:05 call,11:10 idle,13:00 out", "Activity(Break) Some(Idle)", vec![15]),
+    ] {
+        let mut centre = Centre::new(germany());
+        centre.publish(&centre.week(), "anna,22,10:00,13:00,11:00-11:15");
+        let [exception] = &judged(&centre, &rules, day).exceptions[..] else { panic!("{day}") };
+        let longest = exception.longest().unwrap();
+        assert_eq!(format!("{:?} {:?}", longest.planned, longest.actual), name, "{day}");
+        assert_eq!(
+            Vec::from_iter(exception.parts.iter().map(|it| it.to.since(it.from).0 / 60_000)),
+            minutes,
+            "{day}"
+        );
+    }
 }
