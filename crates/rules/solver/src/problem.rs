@@ -36,6 +36,8 @@ pub struct Problem {
 #[derive(Debug, Clone)]
 pub struct ShiftType {
     pub minutes: i32,
+    /// What a clock change adds to `minutes`, by day; may be empty.
+    pub added_minutes: Vec<i32>,
     /// The cells that it covers, by day, in order.
     pub cells: Vec<Vec<Range<usize>>>,
 }
@@ -43,7 +45,12 @@ pub struct ShiftType {
 impl ShiftType {
     /// A shift without work or cover.
     pub fn off(day_count: usize) -> Self {
-        Self { minutes: 0, cells: vec![Vec::new(); day_count] }
+        Self::new(0, vec![Vec::new(); day_count])
+    }
+
+    /// A shift that is equally long on all days.
+    pub fn new(minutes: i32, cells: Vec<Vec<Range<usize>>>) -> Self {
+        Self { minutes, added_minutes: Vec::new(), cells }
     }
 }
 
@@ -87,10 +94,7 @@ pub struct Person {
     pub rest_table: usize,
     /// The most days with each choice.
     pub choice_count_max: Vec<i32>,
-    /// The working time in all.
-    pub minutes: RangeInclusive<i32>,
-    /// The cost of each minute below the end of `minutes`.
-    pub idle_minute_cost: i32,
+    pub hours: Hours,
     /// The most working days in a row; zero for no limit.
     pub work_run_max: u32,
     /// The fewest working days in a row. A run that touches an unknown day may be shorter.
@@ -104,4 +108,44 @@ pub struct Person {
     pub after: Vec<bool>,
     /// The choices from which the search starts; may be empty.
     pub start: Vec<Choice>,
+}
+
+/// The limits and costs of a person's working time in all, in minutes.
+#[derive(Debug, Clone)]
+pub struct Hours {
+    /// Without [`ShiftType::added_minutes`].
+    pub allowed: RangeInclusive<i32>,
+    /// The most with them.
+    pub elapsed_max: i32,
+    /// The minutes that cost nothing.
+    pub target: RangeInclusive<i32>,
+    /// The cost of each minute below `target`.
+    pub idle_cost: i32,
+    /// The cost of the first minute above it. Later ones cost more, which spreads overtime among people.
+    pub overtime_cost: i32,
+}
+
+/// The overtime, in minutes, at which a further minute costs twice the first.
+const OVERTIME_DOUBLING: i64 = 2_400;
+
+impl Hours {
+    /// Limits without costs.
+    pub fn within(allowed: RangeInclusive<i32>) -> Self {
+        Self { elapsed_max: *allowed.end(), target: allowed.clone(), allowed, idle_cost: 0, overtime_cost: 0 }
+    }
+
+    #[inline]
+    pub(crate) fn cost(&self, minutes: i32) -> i64 {
+        let idle = i64::from((self.target.start() - minutes).max(0));
+        let over = i64::from((minutes - self.target.end()).max(0));
+        idle * i64::from(self.idle_cost)
+            + (over + over * over / (2 * OVERTIME_DOUBLING)) * i64::from(self.overtime_cost)
+    }
+
+    /// The minutes by which the limits are missed.
+    #[inline]
+    pub(crate) fn excess(&self, minutes: i32, added_minutes: i32) -> i32 {
+        let outside = (self.allowed.start() - minutes).max(minutes - self.allowed.end());
+        outside.max(minutes + added_minutes - self.elapsed_max).max(0)
+    }
 }

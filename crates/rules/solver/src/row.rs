@@ -1,6 +1,6 @@
 //! One person's days, and by how much they break the hard rules.
 
-use crate::problem::{Choice, DAY_COUNT_MAX, OFF, Person, Problem};
+use crate::problem::{Choice, DAY_COUNT_MAX, OFF, Person, Problem, ShiftType};
 
 /// The violation of one broken rule. Minutes count in proportion, with 480 as one rule.
 pub(crate) const BROKEN: i32 = 64;
@@ -35,7 +35,8 @@ impl DaySet {
 pub(crate) struct Tally {
     work: DaySet,
     minutes: i32,
-    /// The cost of the choices and of idle minutes.
+    added_minutes: i32,
+    /// The cost of the choices and of the hours.
     pub cost: i64,
     /// Forbidden successions, and days beyond the limit of their choice.
     pub broken_count: i32,
@@ -90,7 +91,7 @@ impl<'a> Row<'a> {
         row.known = DaySet::of(0..total);
         row.choice_counts[usize::from(OFF)] = day_count as i32;
         let mut tally = row.tally;
-        tally.cost = i64::from(person.idle_minute_cost) * i64::from(*person.minutes.end());
+        tally.cost = person.hours.cost(0);
         for day in 0..day_count {
             let wanted = person.start.get(day).copied().into_iter();
             let choice = wanted.chain(0..choice_count as Choice).find(|it| allowed(day, it))?;
@@ -111,11 +112,13 @@ impl<'a> Row<'a> {
     /// Counts a changed day in the sums that do not depend on other days.
     #[inline]
     pub fn count(&self, tally: &mut Tally, day: usize, old: Choice, new: Choice) {
-        let minutes =
-            self.problem.shifts[usize::from(new)].minutes - self.problem.shifts[usize::from(old)].minutes;
+        let [before, after] = [old, new].map(|it| &self.problem.shifts[usize::from(it)]);
+        let added = |it: &ShiftType| it.added_minutes.get(day).copied().unwrap_or(0);
+        let (hours, minutes) = (&self.person.hours, tally.minutes + after.minutes - before.minutes);
         let cost = self.cost(day, new).unwrap_or(0) - self.cost(day, old).unwrap_or(0);
-        tally.minutes += minutes;
-        tally.cost += i64::from(cost - minutes * self.person.idle_minute_cost);
+        tally.cost += i64::from(cost) + hours.cost(minutes) - hours.cost(tally.minutes);
+        tally.minutes = minutes;
+        tally.added_minutes += added(after) - added(before);
         if (old == OFF) != (new == OFF) {
             tally.work.toggle(self.person.before.len() + day);
         }
@@ -153,8 +156,7 @@ impl<'a> Row<'a> {
         });
         let weekends = weekends.sum::<u32>().saturating_sub(self.person.weekend_count_max);
         let runs = self.bad_run_count(&tally.work) - self.given_count;
-        let allowed = &self.person.minutes;
-        let minutes = (allowed.start() - tally.minutes).max(tally.minutes - allowed.end()).max(0);
+        let minutes = self.person.hours.excess(tally.minutes, tally.added_minutes);
         BROKEN * (runs + weekends) as i32 + (minutes * BROKEN + 479) / 480
     }
 

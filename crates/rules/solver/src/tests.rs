@@ -6,8 +6,7 @@ fn person(day_count: usize, choice_count: usize) -> Person {
         profiles: vec![0; day_count],
         rest_table: 0,
         choice_count_max: vec![i32::MAX; choice_count],
-        minutes: 0..=100_000,
-        idle_minute_cost: 0,
+        hours: Hours::within(0..=100_000),
         work_run_max: 0,
         work_run_min: 0,
         off_run_min: 0,
@@ -28,7 +27,7 @@ fn daily(day_count: usize, people: Vec<Person>) -> Problem {
             day_count
         ]],
         profiles: vec![vec![0]],
-        shifts: vec![ShiftType::off(day_count), ShiftType { minutes: 480, cells }],
+        shifts: vec![ShiftType::off(day_count), ShiftType::new(480, cells)],
         rest_tables: vec![vec![false; day_count * 4]],
         people,
         temperatures: (30.0, 0.5),
@@ -39,9 +38,8 @@ fn daily(day_count: usize, people: Vec<Person>) -> Problem {
 
 #[test]
 fn six_periods_round_the_clock_need_25_shifts_of_eight_hours() {
-    let shift = |start: usize| ShiftType {
-        minutes: 480,
-        cells: vec![(0..6).filter(|it| (it + 6 - start) % 6 < 2).map(|it| it..it + 1).collect()],
+    let shift = |start: usize| {
+        ShiftType::new(480, vec![(0..6).filter(|it| (it + 6 - start) % 6 < 2).map(|it| it..it + 1).collect()])
     };
     let paid = Person { costs: (0..7).map(|choice| Some(i32::from(choice > 0))).collect(), ..person(1, 7) };
     let problem = Problem {
@@ -66,7 +64,7 @@ fn demand_stays_uncovered_where_a_hard_rule_binds() {
     let free = || person(7, 2);
     for (rule, person, shift_count) in [
         ("none", free(), 7),
-        ("minutes", Person { minutes: 0..=1_500, ..free() }, 3),
+        ("minutes", Person { hours: Hours::within(0..=1_500), ..free() }, 3),
         ("shifts of a type", Person { choice_count_max: vec![7, 4], ..free() }, 4),
         ("weekends", Person { weekend_count_max: 0, ..free() }, 5),
         ("run", Person { work_run_max: 3, ..free() }, 6),
@@ -82,7 +80,8 @@ fn demand_stays_uncovered_where_a_hard_rule_binds() {
 
 #[test]
 fn a_stopped_search_is_legal_and_a_seed_repeats_its_roster() {
-    let person = Person { work_run_max: 5, off_run_min: 2, minutes: 28_800..=30_000, ..person(98, 2) };
+    let person =
+        Person { work_run_max: 5, off_run_min: 2, hours: Hours::within(28_800..=30_000), ..person(98, 2) };
     let problem = daily(98, vec![person; 3]);
     let run = |seed| solve(&problem, seed, 10_000_000, |done| done < 40_000).unwrap();
     let solution = run(1);
@@ -100,7 +99,7 @@ fn a_stopped_search_is_legal_and_a_seed_repeats_its_roster() {
 
 #[test]
 fn rules_that_contradict_each_other_name_their_person() {
-    let stuck = Person { work_run_max: 3, minutes: 7 * 480..=7 * 480, ..person(7, 2) };
+    let stuck = Person { work_run_max: 3, hours: Hours::within(7 * 480..=7 * 480), ..person(7, 2) };
     assert_eq!(
         solve(&daily(7, vec![person(7, 2), stuck]), 1, 1_000, |_| true),
         Err(Unsolvable { person: 1 })
@@ -112,9 +111,11 @@ fn the_cost_of_a_search_over_curves_is_that_of_a_recount() {
     for seed in 0..50 {
         let mut random = moves::Random(seed);
         // Six cells a day. A shift has a break, and may run into the next day's shifts.
-        let shift = |start: usize| ShiftType {
-            minutes: 480,
-            cells: (0..4).map(|day| 6 * day + start).map(|at| vec![at..at + 2, at + 3..at + 4]).collect(),
+        let shift = |start: usize| {
+            ShiftType::new(
+                480,
+                (0..4).map(|day| 6 * day + start).map(|at| vec![at..at + 2, at + 3..at + 4]).collect(),
+            )
         };
         let mut cell = |_| {
             let [count, under_slope, empty, over, over_slope] = [(); 5].map(|()| random.below(4) as i32);

@@ -2,7 +2,7 @@
 
 use std::collections::BTreeMap;
 
-use trunkline_solver::{Demand, Person, Problem, ShiftType};
+use trunkline_solver::{Demand, Hours, Person, Problem, ShiftType};
 
 /// Shifts are numbered from 1; 0 is a day off.
 #[derive(Debug, Default)]
@@ -131,7 +131,7 @@ impl Instance {
             let cells = (0..day_count)
                 .map(|day| day * size + shift)
                 .map(|cell| std::iter::once(cell..cell + 1).collect());
-            ShiftType { minutes: self.minutes[shift], cells: cells.collect() }
+            ShiftType::new(self.minutes[shift], cells.collect())
         };
         let successions: Vec<bool> =
             (0..size * size).map(|it| self.forbidden.contains(&(it / size, it % size))).collect();
@@ -147,8 +147,7 @@ impl Instance {
                 profiles: vec![0; day_count],
                 rest_table: 0,
                 choice_count_max: it.shift_count_max.clone(),
-                minutes: it.minutes_min..=it.minutes_max,
-                idle_minute_cost: 0,
+                hours: Hours::within(it.minutes_min..=it.minutes_max),
                 work_run_max: it.run_max as u32,
                 work_run_min: it.run_min as u32,
                 off_run_min: it.off_min as u32,

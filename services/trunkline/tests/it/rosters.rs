@@ -83,7 +83,7 @@ fn a_roster_is_drafted_published_swapped_and_kept_over_a_restart() {
         .to_owned();
 
     let paused_at = adherence_follows_the_timesheet(&cluster, today);
-    let cluster = cluster.restart_from_copy("workforce", "rows-0.v2.redb");
+    let cluster = cluster.restart_from_copy("workforce", "rows-0.v3.redb");
     assert_eq!(start(&cluster, "agt_anna"), late);
     until("the stored spans", || {
         let period =
@@ -98,6 +98,76 @@ fn a_roster_is_drafted_published_swapped_and_kept_over_a_restart() {
     assert_eq!(fetch().0, 404);
     cluster.stop();
     verify(&dir.path().join("data"));
+}
+
+#[test]
+fn overtime_is_drafted_offered_within_its_limit_and_balanced_also_after_a_rebuild() {
+    const HOUR: i64 = 3_600_000;
+    let dir = TempDir::new().unwrap();
+    let today = crate::support::today("UTC");
+    let (cluster, file) = (with_history(&dir, today), dir.path().join("rosters.yaml"));
+    std::fs::write(
+        &file,
+        document().replace("germany }", "germany, overtime_max: 4h, balance_period: year }"),
+    )
+    .unwrap();
+    cluster.apply(&file);
+    let day = today + 14.days();
+    let week = format!("/v1/staff-groups/stg_all/rosters/{day}");
+    let roster = |cluster: &Cluster, what: &str, ready: fn(&Value) -> bool| {
+        until(what, || cluster.get(&week).and_then(|it| hold(ready(&it), &it).map(|()| it)))
+    };
+    let hours =
+        |it: &Value| ["workMs", "leaveMs", "overtimeMs", "balanceMs"].map(|field| int(it, field) / HOUR);
+    roster(&cluster, "agents and need", |it| {
+        list(it, "agents").len() == 2 && list(it, "neededCount").len() == 672
+    });
+
+    cluster.post(&format!("{week}/solver"), &json!({"moveCount": "50000", "overtimeAllowed": true})).unwrap();
+    let drafted = roster(&cluster, "the draft", |it| it["drafted"] == true && it["solver"].is_null());
+    // The contracts have six shifts, and each of the seven days has calls.
+    let mut drafted_hours = Vec::from_iter(list(&drafted, "agents").iter().map(hours));
+    drafted_hours.sort_unstable();
+    assert_eq!(drafted_hours, [[12, 0, 0, 0], [16, 0, 4, 4]], "{drafted}");
+
+    let morning =
+        |day: i64| drafted["midnightMs"][day as usize].as_str().unwrap().parse::<i64>().unwrap() + 8 * HOUR;
+    let span = |day: i64, hours: i64| (morning(day).to_string(), (morning(day) + hours * HOUR).to_string());
+    let shift = |day: i64| json!({"agentId": "agt_anna", "fromMs": span(day, 4).0, "toMs": span(day, 4).1});
+    let change = json!({"removed": drafted["shifts"], "added": [shift(0), shift(1), shift(2)]});
+    cluster.post(&format!("{week}/changes"), &change).unwrap();
+    cluster.post(&format!("{week}/publication"), &json!({})).unwrap();
+    let cover = format!("/v1/staff-groups/stg_all/cover?fromMs={}&toMs={}", span(5, 4).0, span(5, 4).1);
+    let candidates = cluster.get(&cover).unwrap();
+    let added = |it: &Value| (it["agentId"].clone(), int(it, "addedOvertimeMs") / HOUR);
+    assert_eq!(
+        json!(Vec::from_iter(list(&candidates, "agents").iter().map(added))),
+        json!([["agt_ben", 0], ["agt_anna", 4]])
+    );
+    let offer = |(from, to): (String, String)| {
+        cluster.post(
+            "/v1/staff-groups/stg_all/offers",
+            &json!({"agentIds": ["agt_anna"], "fromMs": from, "toMs": to}),
+        )
+    };
+    assert!(offer(span(5, 5)).unwrap_err().contains("5:00 h of overtime, more than 4:00 h"));
+    offer(span(5, 4)).unwrap();
+    let own = |cluster: &Cluster| until("the shifts", || cluster.get("/v1/agents/agt_anna/shifts"));
+    let request = own(&cluster)["requests"][0].clone();
+    assert_eq!(int(&request, "overtimeMs"), 4 * HOUR);
+    let answer =
+        format!("/v1/agents/agt_anna/shift-requests/{}/answer", request["requestId"].as_str().unwrap());
+    cluster.post(&answer, &json!({"accepted": true})).unwrap();
+    let monday = drafted["week"].clone();
+    cluster.post("/v1/agents/agt_anna/absences", &json!({"firstDate": monday, "lastDate": monday})).unwrap();
+    assert_eq!(hours(&own(&cluster)["weeks"][0]), [12, 4, 4, 4]);
+
+    cluster.stop();
+    let data = dir.path().join("data");
+    std::fs::remove_file(data.join("workforce/rows-0.v3.redb")).unwrap();
+    let cluster = Cluster::start(&data, &[]);
+    assert_eq!(hours(&own(&cluster)["weeks"][0]), [12, 4, 4, 4]);
+    cluster.stop();
 }
 
 #[test]
@@ -199,7 +269,8 @@ fn adherence_follows_the_timesheet(cluster: &Cluster, today: jiff::civil::Date) 
     let in_state = |state: &str| {
         until(state, || {
             let all = cluster.get(&format!("/v1/adherence?fromMs={from}"))?;
-            hold(all["agents"][0]["exceptions"][0]["actual"] == state, &all).map(|()| all)
+            let last = list(&all["agents"][0]["exceptions"][0], "parts").last();
+            hold(last.is_some_and(|it| it["actual"] == state), &all).map(|()| all)
         })
     };
     in_state("ADHERENCE_STATE_OFF");
@@ -220,6 +291,9 @@ fn wrong_work_rules_and_templates_are_refused_with_their_place() {
     let path = dir.path().join("operator.yaml");
     for (from, to, expected) in [
         ("preset: germany", "preset: mars", "`mars` is no preset"),
+        ("preset: germany", "balance_period: week", "`week` is no period"),
+        ("preset: germany", "balance_max: 10h", "needs a balance_period"),
+        ("preset: germany", "overtime_max: 200h", "200h is outside 0s to 168h"),
         ("08:00-10:00", "10:00-08:00", "is no start"),
         ("length: 4h", "length: 4h10m", "expected whole quarter-hours"),
         ("name: Ben,", "name: Ben, work_rules: wrk_none,", "wrk_none is not defined"),

@@ -206,11 +206,16 @@ fn agent_view(planner: &Planner<'_>, agent_id: &AgentId) -> Result<wire::ListAge
         .filter(|(_, it)| it.terms.shift().agent_id == *agent_id || it.terms.addressee() == agent_id);
     let leave = leave.iter().map(|(absence_id, it)| views::leave(planner, absence_id, it));
     let mut requests: Vec<_> =
-        leave.chain(swaps.map(|(swap_id, it)| views::swap(planner, swap_id, it))).collect();
+        leave.chain(swaps.map(|(swap_id, it)| views::swap(planner, swap_id, it, Some(agent_id)))).collect();
     requests.sort_by_key(|it| it.from_ms);
+    let coming = || rosters.shifts_of(agent_id, today, today + AHEAD);
+    let mut weeks: Vec<Week> =
+        coming().filter_map(|it| planner.week_at(&it.staff_group_id, it.shift.from).ok()).collect();
+    weeks.dedup_by_key(|it| it.monday);
     Ok(wire::ListAgentShiftsResponse {
+        weeks: weeks.iter().map(|it| views::agent_week(planner, it, agent_id, false)).collect(),
         time_zone: planner.zone_name(),
-        shifts: shifts(rosters.shifts_of(agent_id, today, today + AHEAD).map(|it| &it.shift)),
+        shifts: shifts(coming().map(|it| &it.shift)),
         requests,
         feed_issued: rosters.feed(agent_id).is_some(),
     })
@@ -230,7 +235,7 @@ fn open_requests(
     for (absence_id, it) in &leave {
         if it.status == RequestStatus::Requested {
             requests.push(views::leave(planner, absence_id, it));
-            for version in planner.rosters.shifts_of(&it.agent_id, it.from, it.to) {
+            for version in planner.rosters.shifts_in(it) {
                 let week = planner.week_at(staff_group_id, version.shift.from)?;
                 weeks.insert(week.midnight(0), week);
             }
@@ -239,7 +244,7 @@ fn open_requests(
     for (swap_id, it) in &planner.rosters.swaps_after(planner.now) {
         if planner.is_open(it) && members.contains(&it.terms.shift().agent_id) {
             let violations = views::violations(planner.swap_violations(&it.terms));
-            requests.push(wire::ShiftRequest { violations, ..views::swap(planner, swap_id, it) });
+            requests.push(wire::ShiftRequest { violations, ..views::swap(planner, swap_id, it, None) });
             if let SwapTerms::Exchange { given, .. } = &it.terms {
                 let week = planner.week_at(staff_group_id, given.from)?;
                 weeks.insert(week.midnight(0), week);

@@ -11,7 +11,7 @@ use trunkline_model::facts::workforce::WorkforceFact;
 use trunkline_model::vocabulary::Cell;
 use trunkline_runtime::grpc::{RejectionKind, status_of};
 use trunkline_workforce_api::v1::{SolverStatus, StartSolverRequest};
-use trunkline_workforce_rules::roster::{Rejection, SolverInput, Week};
+use trunkline_workforce_rules::roster::{Overtime, Rejection, SolverInput, Week};
 
 use super::{RosterApi, refused};
 use crate::api::{blocking, invalid};
@@ -87,7 +87,8 @@ impl RosterApi {
         }
         let week = self.week(&request.staff_group_id, &request.week)?;
         let (need, planned) = (self.needed(&week, 8).await?, week.clone());
-        let input = self.read(move |planner| planner.solver_input(&planned, &need)).await?;
+        let overtime = if request.overtime_allowed { Overtime::Allowed } else { Overtime::Avoided };
+        let input = self.read(move |planner| planner.solver_input(&planned, &need, overtime)).await?;
         let (api, run) = (self.clone(), self.runs.begin(&week)?);
         tokio::spawn(async move {
             match api.draft(&week, input, request, Arc::clone(&run)).await {

@@ -19,6 +19,8 @@ fn rule(rule: Rule) -> i32 {
         Rule::DayHours => Wire::DayHours,
         Rule::WeekHours => Wire::WeekHours,
         Rule::ContractHours => Wire::ContractHours,
+        Rule::Overtime => Wire::Overtime,
+        Rule::Balance => Wire::Balance,
         Rule::WorkDays => Wire::WorkDays,
         Rule::DaysOff => Wire::DaysOff,
         Rule::Weekends => Wire::Weekends,
@@ -82,8 +84,17 @@ pub(super) fn agent_week(
     agent_id: &AgentId,
     draft: bool,
 ) -> wire::AgentWeek {
-    let (work, contract) = planner.hours(week, agent_id, draft);
-    wire::AgentWeek { agent_id: agent_id.to_string(), work_ms: work.0, contract_ms: contract.0 }
+    let hours = planner.hours(week, agent_id, draft);
+    wire::AgentWeek {
+        agent_id: agent_id.to_string(),
+        week: week.monday.to_string(),
+        work_ms: hours.work.0,
+        contract_ms: hours.contract.0,
+        leave_ms: hours.leave.0,
+        overtime_ms: hours.overtime.0,
+        balance_ms: hours.balance.map(|it| it.0),
+        added_overtime_ms: 0,
+    }
 }
 
 fn name(planner: &Planner<'_>, agent_id: &AgentId) -> String {
@@ -111,7 +122,13 @@ pub(super) fn leave(planner: &Planner<'_>, absence_id: &AbsenceId, it: &Absence)
     }
 }
 
-pub(super) fn swap(planner: &Planner<'_>, swap_id: &SwapId, it: &Swap) -> wire::ShiftRequest {
+/// An agent who is the `reader` sees only its own overtime.
+pub(super) fn swap(
+    planner: &Planner<'_>,
+    swap_id: &SwapId,
+    it: &Swap,
+    reader: Option<&AgentId>,
+) -> wire::ShiftRequest {
     let (kind, colleague) = match &it.terms {
         SwapTerms::Exchange { other_agent_id, taken, .. } => {
             (wire::ShiftRequestKind::Swap, Some(colleague(planner, other_agent_id, taken.as_ref())))
@@ -128,6 +145,7 @@ pub(super) fn swap(planner: &Planner<'_>, swap_id: &SwapId, it: &Swap) -> wire::
         from_ms: shift.from.0,
         to_ms: shift.to.0,
         colleague,
+        overtime_ms: planner.swap_overtime(it, reader).0,
         ..wire::ShiftRequest::default()
     }
 }

@@ -11,7 +11,7 @@ use trunkline_tables::text::{Text, encoding};
 use trunkline_workforce_api::v1 as wire;
 use trunkline_workforce_api::v1::roster_service_server::RosterService;
 use trunkline_workforce_rules::roster::sheet::{self, SheetRow, SheetWording};
-use trunkline_workforce_rules::roster::{Need, Planner, Rejection, Week};
+use trunkline_workforce_rules::roster::{Candidate, Need, Planner, Rejection, Week};
 
 use super::{RosterApi, instant, views};
 use crate::api::{Answer, blocking, id, invalid, optional_id};
@@ -158,9 +158,13 @@ impl RosterService for RosterApi {
         let queue_ids = request.queue_ids.iter().map(|it| id(it)).collect::<Result<Vec<QueueId>, _>>()?;
         let listed = self.read(move |planner| {
             let week = planner.week_at(&staff_group_id, from)?;
-            let key = |it: &&AgentId| (planner.hours(&week, it, false).0.0, (*it).clone());
+            let key = |it: &Candidate<'_>| (it.overtime.0, it.work.0, it.agent_id.clone());
             let (page, next_page_token) = pager.sort(planner.candidates(&week, (from, to), &queue_ids)?, key);
-            let agents = page.into_iter().map(|it| views::agent_week(planner, &week, it, false)).collect();
+            let view = |it: Candidate<'_>| wire::AgentWeek {
+                added_overtime_ms: it.overtime.0,
+                ..views::agent_week(planner, &week, it.agent_id, false)
+            };
+            let agents = page.into_iter().map(view).collect();
             Ok(wire::ListCoverCandidatesResponse { agents, next_page_token })
         });
         listed.await.map(Response::new)

@@ -6,6 +6,7 @@ use trunkline_model::facts::workforce::Shift;
 use trunkline_model::vocabulary::{AgentId, Millis, Timestamp};
 
 use super::breaks;
+use super::hours::WeekTarget;
 use super::week::{Week, hours};
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
@@ -14,7 +15,10 @@ pub enum Rule {
     Rest,
     DayHours,
     WeekHours,
+    /// Of a shortfall only: a further shift is allowed, but is overtime.
     ContractHours,
+    Overtime,
+    Balance,
     WorkDays,
     DaysOff,
     Weekends,
@@ -40,9 +44,9 @@ pub struct Violation {
 #[derive(Debug, Clone)]
 pub(super) struct AgentLimits {
     pub rules: WorkRules,
-    /// Zero for none.
-    pub contract: Millis,
+    pub target: WeekTarget,
     pub leave: Vec<(Timestamp, Timestamp)>,
+    pub now: Timestamp,
     /// Why the agent may not work in the staff group, by day.
     pub barred: [Option<Rule>; 7],
 }
@@ -68,7 +72,7 @@ impl AgentLimits {
                 report(&[(day, shift)], rule, &|| detail.clone());
             }
         }
-        let WorkRules { rest_ms_min, week_ms_max, work_day_count_max, off_day_count_min, .. } = self.rules;
+        let WorkRules { rest_ms_min, work_day_count_max, off_day_count_min, .. } = self.rules;
         for pair in days.windows(2) {
             let (off_count, rest) = (pair[1].0 - pair[0].0 - 1, Millis(pair[1].1.from.0 - pair[0].1.to.0));
             if off_count < 0 || rest < Millis::ZERO {
@@ -93,14 +97,8 @@ impl AgentLimits {
             }
         }
         let work: Millis = days.iter().filter(in_week).map(|it| it.1.work()).sum();
-        for (rule, limit, name) in
-            [(Rule::WeekHours, week_ms_max, ""), (Rule::ContractHours, self.contract, "the contract's ")]
-        {
-            if above(work, limit) {
-                report(&days, rule, &|| {
-                    format!("{} in the week, more than {name}{}", hours(work), hours(limit))
-                });
-            }
+        for (rule, detail) in self.hours_problems(work) {
+            report(&days, rule, &|| detail.clone());
         }
         if days.iter().any(|it| (5..7).contains(&it.0)) && !self.weekend_allowed(week, shifts) {
             report(&days, Rule::Weekends, &|| {
@@ -108,6 +106,24 @@ impl AgentLimits {
             });
         }
         found
+    }
+
+    /// The rules that so much work in the week breaks.
+    fn hours_problems(&self, work: Millis) -> impl Iterator<Item = (Rule, String)> {
+        let (rules, target, overtime) = (&self.rules, &self.target, self.target.overtime(work));
+        let week = above(work, rules.week_ms_max).then(|| {
+            (Rule::WeekHours, format!("{} in the week, more than {}", hours(work), hours(rules.week_ms_max)))
+        });
+        let weekly = rules.overtime_ms_max.filter(|most| overtime > *most).map(|most| {
+            (Rule::Overtime, format!("{} of overtime, more than {}", hours(overtime), hours(most)))
+        });
+        let balance = target.balance_room(rules).filter(|room| overtime > *room).map(|room| {
+            (
+                Rule::Balance,
+                format!("{} of overtime, and the balance has room for {}", hours(overtime), hours(room)),
+            )
+        });
+        [week, weekly, balance].into_iter().flatten()
     }
 
     /// The rules that a shift breaks by itself.
@@ -124,9 +140,10 @@ impl AgentLimits {
         problems
     }
 
-    /// Why the agent cannot work at that time.
+    /// Why the agent cannot work a shift. One that is over stays, whatever leave is recorded later.
     pub fn unavailable(&self, day: i32, shift: &Shift) -> Option<Rule> {
-        let absent = self.leave.iter().any(|(from, to)| *from < shift.to && shift.from < *to);
+        let absent =
+            self.now < shift.to && self.leave.iter().any(|(from, to)| (*from..*to).contains(&shift.from));
         self.barred[day as usize].or(absent.then_some(Rule::Absence))
     }
 

@@ -7,17 +7,19 @@ use std::collections::{BTreeMap, BTreeSet};
 use trunkline_model::facts::WorkRules;
 use trunkline_model::facts::workforce::{RequestStatus, Shift};
 use trunkline_model::vocabulary::{AgentId, Millis, Timestamp};
-use trunkline_solver::{Choice, OFF, Person, Problem, RUN_LENGTH_MAX, ShiftType};
+use trunkline_solver::{Choice, Hours, OFF, Person, Problem, RUN_LENGTH_MAX, ShiftType};
 
 use super::break_times::{PlannedShift, move_breaks};
 use super::check::{AgentLimits, length_problems};
-use super::extra_shifts::{template_breaks, template_shift};
+
 use super::planner::SHIFT_COUNT_MAX;
 use super::week::{Week, local};
 use super::{Need, Planner, Rejection, demand};
 
 /// The cost of a minute of the contract that is paid and not worked, in proportion to those of `demand.rs`.
 const IDLE_MINUTE_COST: i32 = 20;
+/// Of the first minute of overtime: half as much as a missing agent.
+const OVERTIME_MINUTE_COST: i32 = 33;
 /// Of a day that differs from the published roster.
 const CHANGE_COST: i32 = 3_000;
 /// Of a shift during leave that is requested and not yet decided.
@@ -33,6 +35,15 @@ const KEPT: Choice = 1;
 /// The choices before those of the templates.
 const TEMPLATE_OFFSET: usize = 2;
 
+/// Whether the solver may plan more hours than the contracts have.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub enum Overtime {
+    /// Only what is published, what makes up for missing hours, and the hour of a clock change.
+    Avoided,
+    /// Also what covers the need, within the work rules.
+    Allowed,
+}
+
 /// One start of a template with its breaks, as a shift on each day of the week.
 struct ShiftOption {
     shifts: [Shift; 7],
@@ -42,6 +53,7 @@ struct ShiftOption {
 /// Everything that a draft depends on, so that the solver runs without the rosters.
 pub struct SolverInput {
     week: Week,
+    overtime: Overtime,
     problem: Problem,
     options: Vec<ShiftOption>,
     /// The agent of each person of the problem, with its rules.
@@ -60,8 +72,13 @@ impl Planner<'_> {
     ///
     /// # Errors
     /// When the staff group has no agents or templates, is too large, or the week is over.
-    pub fn solver_input(&self, week: &Week, need: &Need) -> Result<SolverInput, Rejection> {
-        let (members, templates) = (self.members(week), self.templates(week));
+    pub fn solver_input(
+        &self,
+        week: &Week,
+        need: &Need,
+        overtime: Overtime,
+    ) -> Result<SolverInput, Rejection> {
+        let (members, templates) = (self.members(week), self.templates(week).concat());
         let refusals = [
             (week.midnight(7) <= self.now, "the week is over"),
             (
@@ -84,36 +101,30 @@ impl Planner<'_> {
         rule_sets.dedup();
 
         // A template without breaks of its own differs between rule sets.
-        let mut users: BTreeMap<(u16, Millis, Vec<Millis>), Vec<&WorkRules>> = BTreeMap::new();
-        for (template, rules) in
-            templates.iter().flat_map(|template| rule_sets.iter().map(move |rules| (*template, *rules)))
+        let mut users: BTreeMap<[Shift; 7], Vec<&WorkRules>> = BTreeMap::new();
+        for (start, rules) in
+            templates.iter().flat_map(|start| rule_sets.iter().map(move |rules| (start, *rules)))
         {
-            for minute in template.start_minutes() {
-                users
-                    .entry((minute, template.length_ms, template_breaks(template, rules)))
-                    .or_default()
-                    .push(rules);
-            }
+            let shifts = std::array::from_fn(|day| start.shift(week, day as i32, limits[0].0, rules));
+            users.entry(shifts).or_default().push(rules);
         }
-        let option = |(minute, length, breaks): &(u16, Millis, Vec<Millis>)| {
-            let shifts: [Shift; 7] = std::array::from_fn(|day| {
-                template_shift(limits[0].0, week.at(day as i32, *minute), *length, breaks)
-            });
-            ShiftOption { night: at_night(week, &shifts[0]), shifts }
-        };
+        let option =
+            |shifts: &[Shift; 7]| ShiftOption { night: at_night(week, &shifts[0]), shifts: shifts.clone() };
         let options: Vec<ShiftOption> = users.keys().map(option).collect();
-        let usable = |rules: &&WorkRules| -> Vec<bool> {
+        let usable = |rules: &&WorkRules| -> Vec<[bool; 7]> {
             // The solver compares neighbouring days only, so the rest must be over when the day after next begins.
-            let third_day = options.iter().map(|it| it.shifts[2].from).min().unwrap_or_default();
-            let fits =
-                |it: &Shift| length_problems(rules, it).is_empty() && it.to + rules.rest_ms_min <= third_day;
-            options
-                .iter()
-                .zip(users.values())
-                .map(|(it, users)| users.contains(rules) && fits(&it.shifts[0]))
-                .collect()
+            let third_day =
+                |day: usize| options.iter().filter_map(|it| it.shifts.get(day + 2)).map(|it| it.from).min();
+            let fits = |day: usize, it: &Shift| {
+                length_problems(rules, it).is_empty()
+                    && third_day(day).is_none_or(|at| it.to + rules.rest_ms_min <= at)
+            };
+            let days = |(it, users): (&ShiftOption, &Vec<&WorkRules>)| {
+                std::array::from_fn(|day| users.contains(rules) && fits(day, &it.shifts[day]))
+            };
+            options.iter().zip(users.values()).map(days).collect()
         };
-        let usable: Vec<Vec<bool>> = rule_sets.iter().map(usable).collect();
+        let usable: Vec<Vec<[bool; 7]>> = rule_sets.iter().map(usable).collect();
 
         let kept: Vec<Shift> =
             self.roster(week).shifts(true).iter().filter(|it| self.is_kept(it)).cloned().collect();
@@ -124,7 +135,9 @@ impl Planner<'_> {
                 .shifts
                 .iter()
                 .map(|it| it.on_queue().map(|(from, to)| week.quarters(from, to, quarter_count)).collect());
-            ShiftType { minutes: minutes(it.shifts[0].work()), cells: cells.collect() }
+            let usual = minutes(it.shifts[0].work());
+            let added_minutes = it.shifts.iter().map(|it| minutes(it.work()) - usual).collect();
+            ShiftType { minutes: usual, added_minutes, cells: cells.collect() }
         };
         let problem = Problem {
             day_count: 7,
@@ -142,6 +155,7 @@ impl Planner<'_> {
         };
         let mut input = SolverInput {
             week: week.clone(),
+            overtime,
             problem,
             options,
             agents: Vec::new(),
@@ -168,7 +182,7 @@ impl Planner<'_> {
         agent_id: &AgentId,
         limits: &AgentLimits,
         rule_set: usize,
-        usable: &[bool],
+        usable: &[[bool; 7]],
         profiles: Vec<usize>,
     ) {
         let (week, rules, roster) = (&input.week, &limits.rules, self.roster(&input.week));
@@ -183,7 +197,7 @@ impl Planner<'_> {
         let earlier = || given.iter().zip(&given_days).filter(|(_, day)| **day < 0);
         let weekend_count = earlier().filter(|(_, day)| day.rem_euclid(7) >= 5).count() as i32;
         let night_count = earlier().filter(|(shift, _)| at_night(week, shift)).count() as i32;
-        let wishes = self.leave(agent_id, RequestStatus::Requested, week.midnight(0), week.midnight(8));
+        let wishes = self.leave(agent_id, RequestStatus::Requested, week.midnight(0), week.midnight(7));
 
         let (mut costs, mut start) = (Vec::new(), Vec::new());
         for day in 0..7_usize {
@@ -205,11 +219,11 @@ impl Planner<'_> {
                 let rested = |it: &&Shift| {
                     it.to + rules.rest_ms_min <= shift.from || shift.to + rules.rest_ms_min <= it.from
                 };
-                let allowed = usable[nth]
+                let allowed = usable[nth][day]
                     && shift.from > self.now
                     && limits.unavailable(day as i32, shift).is_none()
                     && near.iter().all(rested);
-                let unwanted = wishes.iter().any(|(from, to)| *from < shift.to && shift.from < *to);
+                let unwanted = wishes.iter().any(|(from, to)| (*from..*to).contains(&shift.from));
                 let unsocial = i32::from(day >= 5) * weekend_count + i32::from(option.night) * night_count;
                 costs.push(allowed.then(|| {
                     change_cost(!same(shift)) + i32::from(unwanted) * WISH_COST + unsocial * UNSOCIAL_COST
@@ -226,13 +240,6 @@ impl Planner<'_> {
             start.push(choice);
         }
 
-        // A day of leave from Monday to Friday stands for a fifth of the contract.
-        let on_leave =
-            |day: &i32| limits.leave.iter().any(|(from, to)| (*from..*to).contains(&week.midnight(*day)));
-        let contract = Millis(limits.contract.0 * (5 - (0..5).filter(on_leave).count() as i64) / 5);
-        let caps = [(limits.contract, contract), (rules.week_ms_max, rules.week_ms_max)];
-        let cap =
-            caps.iter().filter(|it| it.0 > Millis::ZERO).map(|it| minutes(it.1)).min().unwrap_or(7 * 1_440);
         let worked: i32 = given
             .iter()
             .filter(|it| week.contains(it.from))
@@ -246,8 +253,7 @@ impl Planner<'_> {
             profiles,
             rest_table: rule_set,
             choice_count_max: vec![7; input.problem.shifts.len()],
-            minutes: 0..=(cap - worked).max(0),
-            idle_minute_cost: if limits.contract > Millis::ZERO { IDLE_MINUTE_COST } else { 0 },
+            hours: open_hours(limits, self.work(week, agent_id, false), worked, input.overtime),
             work_run_max: rules.work_day_count_max,
             work_run_min: 0,
             off_run_min: rules.off_day_count_min,
@@ -268,7 +274,7 @@ impl SolverInput {
 
     /// Whether the published shifts and the approved leave are still those of the input.
     pub fn is_current(&self, planner: &Planner<'_>) -> bool {
-        let (from, to) = (self.week.midnight(0), self.week.midnight(8));
+        let (from, to) = (self.week.midnight(0), self.week.midnight(7));
         let leave = self.agents.iter().map(|it| planner.leave(&it.0, RequestStatus::Approved, from, to));
         planner.roster(&self.week).published == self.published && leave.eq(self.leave.iter().cloned())
     }
@@ -300,6 +306,28 @@ impl SolverInput {
         move_breaks(&self.week, &self.problem.demand, &mut planned);
         let shifts = self.kept.iter().cloned().chain(planned.into_iter().map(|it| it.shift));
         Ok((shifts.collect(), solution.move_count))
+    }
+}
+
+/// The hours that are left to plan after the `worked` minutes of the shifts that are given.
+fn open_hours(limits: &AgentLimits, published: Millis, worked: i32, overtime: Overtime) -> Hours {
+    let (target, open) = (&limits.target, |span: Millis| (minutes(span) - worked).max(0));
+    let limit = target.work_max(&limits.rules).map_or(7 * 1_440, open);
+    if target.contract == Millis::ZERO {
+        return Hours::within(0..=limit);
+    }
+    // Hours that bring the balance back to zero cost nothing, so the need decides when they are taken off or made up.
+    let balanced = target.work() - target.carried.unwrap_or_default();
+    let (least, most) = (target.work().min(balanced), target.work().max(balanced));
+    // Published overtime is agreed. Taking another shift away for it would undo an accepted offer.
+    let (least, most) =
+        if published > target.work() { (published, most.max(published)) } else { (least, most) };
+    Hours {
+        allowed: 0..=if overtime == Overtime::Allowed { limit } else { limit.min(open(most)) },
+        elapsed_max: limit,
+        target: open(least)..=open(most),
+        idle_cost: IDLE_MINUTE_COST,
+        overtime_cost: OVERTIME_MINUTE_COST,
     }
 }
 

@@ -2,16 +2,27 @@
 
 use std::collections::BTreeMap;
 
-use trunkline_model::facts::ShiftTemplate;
 use trunkline_model::facts::workforce::Shift;
 use trunkline_model::vocabulary::{AgentId, Millis, QueueId, Timestamp};
 
+use super::templates::TemplateStart;
 use super::week::Week;
-use super::{Planner, Rejection, Rule, Shortfall, breaks};
+use super::{Planner, Rejection, Rule, Shortfall};
 use crate::skills::SkillMap;
 
+/// An agent who could work an extra shift. The best sorts first.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
+pub struct Candidate<'a> {
+    /// The overtime that the shift would add.
+    pub overtime: Millis,
+    /// The week's work without it.
+    pub work: Millis,
+    pub agent_id: &'a AgentId,
+}
+
 impl<'a> Planner<'a> {
-    /// The rule that keeps most agents with a shortfall's skills from one more shift over its peak. `None` when one could work it.
+    /// The rule that keeps most agents with a shortfall's skills from one more shift over its peak. `None` when one could work it,
+    /// and [`Rule::ContractHours`] when that would be overtime.
     pub fn binding_rule(
         &self,
         week: &Week,
@@ -23,14 +34,13 @@ impl<'a> Planner<'a> {
         let mut members = self.members(week);
         members.retain(|it| skills.sets_of(it, at).contains(&shortfall.set));
         let day = week.day_of(at);
-        let mut options: Vec<(Timestamp, &ShiftTemplate)> = Vec::new();
-        for template in self.templates(week) {
-            let starts = ((day - 1).max(0)..=day)
-                .flat_map(|day| template.start_minutes().map(move |minute| week.at(day, minute)));
-            let starts: Vec<Timestamp> =
-                starts.filter(|from| *from <= at && at < *from + template.length_ms).collect();
+        let mut options: Vec<(i32, TemplateStart<'_>)> = Vec::new();
+        for starts in self.templates(week) {
+            let starts = ((day - 1).max(0)..=day).flat_map(|day| starts.iter().map(move |it| (day, *it)));
+            let covers = |(from, to): (Timestamp, Timestamp)| from <= at && at < to;
+            let starts: Vec<_> = starts.filter(|(day, it)| covers(it.span(week, *day))).collect();
             // The rules of rest bind least at one of the two ends.
-            options.extend(starts.first().into_iter().chain(starts.last()).map(|from| (*from, template)));
+            options.extend(starts.first().into_iter().chain(starts.last()));
         }
         if options.is_empty() {
             return Some(Rule::Templates);
@@ -43,18 +53,28 @@ impl<'a> Planner<'a> {
             let busy: Vec<i32> =
                 self.roster(week).shifts_of(agent_id, draft).map(|it| week.day_of(it.from)).collect();
             let rules = self.work_rules(week, agent_id);
-            for (from, template) in options.iter().filter(|(from, _)| !busy.contains(&week.day_of(*from))) {
-                let shift =
-                    template_shift(agent_id, *from, template.length_ms, &template_breaks(template, &rules));
-                let broken = self.new_violations(week, draft, agent_id, None, Some(&shift));
-                *counts.entry(broken.first()?.rule).or_default() += 1;
+            for (day, start) in options.iter().filter(|(day, _)| !busy.contains(day)) {
+                let shift = start.shift(week, *day, agent_id, &rules);
+                let rule = match self.new_violations(week, draft, agent_id, None, Some(&shift)).first() {
+                    Some(broken) => broken.rule,
+                    // The night of a clock change is too long for these rules.
+                    None if shift.to <= at => Rule::DayHours,
+                    None if self.added_overtime(week, agent_id, draft, shift.work()) > Millis::ZERO => {
+                        Rule::ContractHours
+                    }
+                    None => return None,
+                };
+                *counts.entry(rule).or_default() += 1;
             }
+        }
+        if counts.contains_key(&Rule::ContractHours) {
+            return Some(Rule::ContractHours);
         }
         Some(counts.into_iter().max_by_key(|it| it.1).map_or(Rule::Overlap, |it| it.0))
     }
 
-    /// The agents who could work one more published shift, those with the fewest hours first. With `queue_ids`, they can serve
-    /// one of these queues.
+    /// The agents who could work one more published shift, the best first. With `queue_ids`, they can
+    /// serve one of these queues.
     ///
     /// # Errors
     /// When the span is no shift, or a queue is not in the staff group.
@@ -63,7 +83,7 @@ impl<'a> Planner<'a> {
         week: &Week,
         (from, to): (Timestamp, Timestamp),
         queue_ids: &[QueueId],
-    ) -> Result<Vec<&'a AgentId>, Rejection> {
+    ) -> Result<Vec<Candidate<'a>>, Rejection> {
         let mut members = self.members(week);
         if !queue_ids.is_empty() {
             let skills = self.skills(week);
@@ -77,10 +97,11 @@ impl<'a> Planner<'a> {
         for agent_id in members {
             let shift = self.extra_shift(week, agent_id, from, to)?;
             if self.new_violations(week, false, agent_id, None, Some(&shift)).is_empty() {
-                free.push(agent_id);
+                let overtime = self.added_overtime(week, agent_id, false, shift.work());
+                free.push(Candidate { overtime, work: self.work(week, agent_id, false), agent_id });
             }
         }
-        free.sort_by_cached_key(|it| self.hours(week, it, false).0);
+        free.sort();
         Ok(free)
     }
 
@@ -97,33 +118,4 @@ impl<'a> Planner<'a> {
             Shift { agent_id: agent_id.clone(), from, to, activities: Vec::new(), pinned: true },
         )
     }
-
-    pub(super) fn templates(&self, week: &Week) -> Vec<&'a ShiftTemplate> {
-        let operator = self.directory.operator(self.now.max(week.midnight(0)));
-        let all = operator.into_iter().flat_map(|it| &it.rostering.shift_templates);
-        all.filter(|it| it.staff_group_ids.is_empty() || it.staff_group_ids.contains(&week.staff_group_id))
-            .collect()
-    }
-}
-
-pub(super) fn template_breaks(
-    template: &ShiftTemplate,
-    rules: &trunkline_model::facts::WorkRules,
-) -> Vec<Millis> {
-    match template.breaks.as_slice() {
-        [] => breaks::needed(rules, template.length_ms),
-        own => own.iter().map(|it| it.length_ms).collect(),
-    }
-}
-
-pub(super) fn template_shift(
-    agent_id: &AgentId,
-    from: Timestamp,
-    length: Millis,
-    breaks: &[Millis],
-) -> Shift {
-    let mut shift =
-        Shift { agent_id: agent_id.clone(), from, to: from + length, activities: Vec::new(), pinned: false };
-    breaks::place(&mut shift, breaks);
-    shift
 }

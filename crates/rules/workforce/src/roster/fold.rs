@@ -5,10 +5,11 @@ use std::collections::BTreeSet;
 use trunkline_model::facts::workforce::{RequestStatus, Shift, WorkforceFact};
 use trunkline_model::kernel::Saved;
 use trunkline_model::kernel::rows::{RowsMut, read, write};
-use trunkline_model::vocabulary::{StaffGroupId, SwapId, Timestamp};
+use trunkline_model::vocabulary::{AbsenceId, Millis, StaffGroupId, SwapId, Timestamp};
 
-use super::records::{Absence, Draft, Excuse, ShiftVersion, Swap, SwapTerms, WeekRoster};
+use super::records::{Absence, Draft, Excuse, RosterAtApproval, ShiftVersion, Swap, SwapTerms, WeekRoster};
 use super::rosters::{Rosters, timed};
+use super::week::DAY;
 
 pub(crate) fn fold(rows: &mut dyn RowsMut, fact: &WorkforceFact, at: Timestamp) {
     match fact {
@@ -29,6 +30,12 @@ pub(crate) fn fold(rows: &mut dyn RowsMut, fact: &WorkforceFact, at: Timestamp) 
             }
             write(rows, &key, &roster);
             write(rows, &format!("monday/{staff_group_id}/{week}"), week);
+            let key = format!("published/{staff_group_id}/{week}");
+            if matches!(fact, WorkforceFact::RosterPublished { .. })
+                && read::<Timestamp>(&*rows, &key).is_none()
+            {
+                write(rows, &key, &at);
+            }
         }
         WorkforceFact::ExceptionExcused { agent_id, from, to, reason, .. } => {
             let mut excuses = Rosters::new(&*rows).excuses(agent_id);
@@ -46,7 +53,7 @@ pub(crate) fn fold(rows: &mut dyn RowsMut, fact: &WorkforceFact, at: Timestamp) 
                 write(rows, &format!("feed-agent/{token_digest}"), agent_id);
             }
         }
-        _ => fold_request(rows, fact),
+        _ => fold_request(rows, fact, at),
     }
 }
 
@@ -109,7 +116,7 @@ fn fold_versions(
     }
 }
 
-fn fold_request(rows: &mut dyn RowsMut, fact: &WorkforceFact) {
+fn fold_request(rows: &mut dyn RowsMut, fact: &WorkforceFact, at: Timestamp) {
     match fact {
         WorkforceFact::AbsenceRequested { absence_id, agent_id, from, to, .. } => {
             let absence = Absence {
@@ -127,6 +134,9 @@ fn fold_request(rows: &mut dyn RowsMut, fact: &WorkforceFact) {
         }
         WorkforceFact::AbsenceDecided { absence_id, status, .. } => {
             change(rows, &format!("absence/{absence_id}"), |it: &mut Absence| it.status = *status);
+            if *status == RequestStatus::Approved {
+                keep_roster(rows, absence_id, at);
+            }
         }
         WorkforceFact::SwapRequested { swap_id, given, other_agent_id, taken, .. } => {
             let (given, other_agent_id) = (given.clone(), other_agent_id.clone());
@@ -149,6 +159,16 @@ fn fold_request(rows: &mut dyn RowsMut, fact: &WorkforceFact) {
         // Forecasts have a fold of their own.
         _ => {}
     }
+}
+
+/// Keeps the shifts around approved leave, which the next facts remove. The fold knows no time zone, so it takes eight days
+/// on each side.
+fn keep_roster(rows: &mut dyn RowsMut, absence_id: &AbsenceId, approved_at: Timestamp) {
+    let (rosters, margin) = (Rosters::new(&*rows), Millis(8 * DAY.0));
+    let Some(Absence { agent_id, from, to, .. }) = rosters.absence(absence_id) else { return };
+    let shifts = rosters.shifts_of(&agent_id, from - margin, to + margin).cloned().collect();
+    drop(rosters);
+    write(rows, &format!("absence-roster/{absence_id}"), &RosterAtApproval { approved_at, shifts });
 }
 
 fn add_swap(rows: &mut dyn RowsMut, swap_id: &SwapId, terms: SwapTerms) {

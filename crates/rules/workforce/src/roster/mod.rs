@@ -4,6 +4,7 @@
 //! |---|---|
 //! | the fold; the days of a week | `fold.rs`; `week.rs` |
 //! | the hard rules; the breaks of a shift | `check.rs`; `breaks.rs` |
+//! | overtime and the balance of hours; the shifts of a template | `hours.rs`; `templates.rs` |
 //! | a planner's changes; leave and swaps | `planner.rs`; `requests.rs` |
 //! | cover and shortfalls by skill; the agents who could close one | `cover.rs`; `extra_shifts.rs` |
 //! | the solver's input and output; the cost of missing the need; where breaks go | `draft.rs`; `demand.rs`; `break_times.rs` |
@@ -20,20 +21,24 @@ mod demand;
 mod draft;
 mod extra_shifts;
 mod fold;
+mod hours;
 mod planner;
 mod records;
 mod rejection;
 mod requests;
 mod rosters;
 pub mod sheet;
+mod templates;
 #[cfg(test)]
 mod tests;
 mod week;
 
 pub use check::{Rule, Violation};
 pub use cover::{Cover, Need, Shortfall};
-pub use draft::SolverInput;
+pub use draft::{Overtime, SolverInput};
+pub use extra_shifts::Candidate;
 pub(crate) use fold::fold;
+pub use hours::WeekHours;
 pub use planner::Planner;
 pub use records::{Absence, Draft, Excuse, ShiftVersion, Swap, SwapTerms, WeekRoster};
 pub use rejection::Rejection;

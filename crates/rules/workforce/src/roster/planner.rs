@@ -8,11 +8,12 @@ use trunkline_model::facts::calendar::{parse_date, time_zone};
 use trunkline_model::facts::workforce::{PlannedKind, RequestStatus, Shift, WorkforceFact};
 use trunkline_model::facts::{Agent, WorkRules};
 use trunkline_model::kernel::rows::Rows;
-use trunkline_model::vocabulary::{AgentId, Millis, StaffGroupId, Timestamp, WorkRuleId};
+use trunkline_model::vocabulary::{AgentId, StaffGroupId, Timestamp, WorkRuleId};
 
 use super::check::{AgentLimits, Rule, Violation};
+use super::hours::WeekTarget;
 use super::records::{SHIFT_LENGTH_MAX, WeekRoster};
-use super::rosters::Rosters;
+use super::rosters::{Rosters, RowCache};
 use super::week::{MARGIN_DAY_COUNT, Week, instant, local};
 use super::{Rejection, breaks};
 
@@ -27,13 +28,15 @@ pub struct Planner<'a> {
     pub directory: &'a Directory,
     pub now: Timestamp,
     pub zone: TimeZone,
+    /// By agent and week. A balance reads up to a year of shifts, and one query judges an agent many times.
+    pub(super) targets: RowCache<WeekTarget>,
 }
 
 impl<'a> Planner<'a> {
     pub fn new(rows: &'a dyn Rows, directory: &'a Directory, now: Timestamp) -> Self {
         let zone =
             directory.operator(now).and_then(|it| time_zone(&it.time_zone).ok()).unwrap_or(TimeZone::UTC);
-        Self { rosters: Rosters::new(rows), directory, now, zone }
+        Self { rosters: Rosters::new(rows), directory, now, zone, targets: RowCache::default() }
     }
 
     pub fn zone_name(&self) -> String {
@@ -87,13 +90,6 @@ impl<'a> Planner<'a> {
     ) -> Vec<(Timestamp, Timestamp)> {
         let all = self.rosters.absences_after(agent_id, from).into_iter().map(|(_, it)| it);
         all.filter(|it| it.status == status && it.from < to).map(|it| (it.from, it.to)).collect()
-    }
-
-    /// An agent's work in the week's shifts, and its hours by contract.
-    pub fn hours(&self, week: &Week, agent_id: &AgentId, draft: bool) -> (Millis, Millis) {
-        let shifts = self.shifts_around(week, agent_id, draft);
-        let work = shifts.iter().filter(|it| week.contains(it.from)).map(|it| it.work()).sum();
-        (work, self.agent(week, agent_id).map_or(Millis::ZERO, |it| it.week_ms))
     }
 
     /// The rules that the draft or the published roster breaks.
@@ -212,8 +208,9 @@ impl<'a> Planner<'a> {
         };
         AgentLimits {
             rules: self.work_rules(week, agent_id),
-            contract: self.agent(week, agent_id).map_or(Millis::ZERO, |it| it.week_ms),
-            leave: self.leave(agent_id, RequestStatus::Approved, week.midnight(0), week.midnight(8)),
+            target: self.target(week, agent_id),
+            leave: self.leave(agent_id, RequestStatus::Approved, week.midnight(0), week.midnight(7)),
+            now: self.now,
             barred: std::array::from_fn(barred),
         }
     }

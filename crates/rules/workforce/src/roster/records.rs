@@ -69,6 +69,13 @@ pub struct Absence {
     pub status: RequestStatus,
 }
 
+/// An agent's published shifts in the weeks of some leave, just before it was approved.
+#[derive(Debug, Clone, Default)]
+pub(super) struct RosterAtApproval {
+    pub approved_at: Timestamp,
+    pub shifts: Vec<ShiftVersion>,
+}
+
 #[derive(Debug, Clone)]
 pub struct Swap {
     pub terms: SwapTerms,
@@ -125,6 +132,7 @@ trunkline_model::saved_records! {
     Draft { shifts, seed, move_count }
     ShiftVersion { shift, staff_group_id, since, until }
     Absence { agent_id, from, to, status }
+    RosterAtApproval { approved_at, shifts }
     Swap { terms, status }
     Excuse { from, to, reason }
 }

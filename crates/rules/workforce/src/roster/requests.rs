@@ -8,7 +8,7 @@
 
 use trunkline_model::facts::calendar::parse_date;
 use trunkline_model::facts::workforce::RequestStatus::{Accepted, Approved, Declined, Requested, Withdrawn};
-use trunkline_model::facts::workforce::{RequestStatus, Shift, WorkforceFact};
+use trunkline_model::facts::workforce::{PlannedActivity, RequestStatus, Shift, WorkforceFact};
 use trunkline_model::vocabulary::{AbsenceId, AgentId, Millis, SwapId, Timestamp};
 
 use super::week::{DAY, Week, instant, plausible};
@@ -134,8 +134,8 @@ impl<'a> Planner<'a> {
         }])
     }
 
-    /// The colleagues who could take a shift, each with the shift that they would give. Shifts of the same day come first. No
-    /// option causes or deepens a shortfall of `need`, which is that of the shift's week.
+    /// The colleagues who could take a shift, each with the shift that they would give. Shifts of the same day come first, and
+    /// those that add overtime last. No option causes or deepens a shortfall of `need`, which is that of the shift's week.
     ///
     /// # Errors
     /// When the shift is gone.
@@ -171,6 +171,14 @@ impl<'a> Planner<'a> {
             let (removed, added) = terms.changes();
             self.carry_out(&terms, "").is_ok() && cover.shortfall_after(&removed, &added).is_none()
         };
+        let adds_overtime = |(other_id, taken): &(&AgentId, Option<&Shift>)| {
+            let moved = given.work() - taken.map_or(Millis::ZERO, Shift::work);
+            let sides = [(*other_id, moved), (agent_id, Millis::ZERO - moved)];
+            sides
+                .into_iter()
+                .any(|(agent_id, added)| self.added_overtime(&week, agent_id, false, added) > Millis::ZERO)
+        };
+        options.sort_by_cached_key(adds_overtime);
         Ok(options.into_iter().filter(legal).take(OPTION_COUNT_MAX).collect())
     }
 
@@ -287,6 +295,19 @@ impl<'a> Planner<'a> {
         }
     }
 
+    /// The overtime that an open swap or offer would add, for all its agents or `only` for one.
+    pub fn swap_overtime(&self, swap: &Swap, only: Option<&AgentId>) -> Millis {
+        let Some(week) = self.week_of(&swap.terms).ok().filter(|_| self.is_open(swap)) else {
+            return Millis::ZERO;
+        };
+        let (removed, added) = swap.terms.changes();
+        let of_taker = |taken: &Shift| {
+            let given = removed.iter().filter(|it| it.agent_id == taken.agent_id).map(Shift::work).sum();
+            self.added_overtime(&week, &taken.agent_id, false, taken.work() - given)
+        };
+        added.iter().filter(|it| only.is_none_or(|only| it.agent_id == *only)).map(of_taker).sum()
+    }
+
     /// The worst shortfall that leave or a swap would cause or deepen in a week. `cover` is that of its published roster.
     pub fn request_shortfall(
         &self,
@@ -299,7 +320,7 @@ impl<'a> Planner<'a> {
             RequestId::Absence(absence_id) => {
                 let Absence { agent_id, from, to, .. } = self.rosters.absence(absence_id)?;
                 let shifts = self.roster(week).shifts_of(&agent_id, false);
-                (shifts.filter(|it| it.from < to && from < it.to).cloned().collect(), Vec::new())
+                (shifts.filter(|it| (from..to).contains(&it.from)).cloned().collect(), Vec::new())
             }
         };
         // A swap whose shift is gone, or in another week, changes nothing here.
@@ -330,16 +351,17 @@ impl<'a> Planner<'a> {
         Ok(facts)
     }
 
-    /// Approves leave, and removes the published shifts that overlap it.
+    /// Approves leave, and removes what is not yet past of the published shifts that start in it.
     fn grant_leave(&self, absence_id: &AbsenceId, absence: &Absence, author: &str) -> Vec<WorkforceFact> {
         let decided = WorkforceFact::AbsenceDecided {
             absence_id: absence_id.clone(),
             status: Approved,
             author: author.to_owned(),
         };
-        let removals = self.rosters.shifts_of(&absence.agent_id, absence.from, absence.to).filter_map(|it| {
+        let removals = self.rosters.shifts_in(absence).filter(|it| self.now < it.shift.to).filter_map(|it| {
             let week = self.week_at(&it.staff_group_id, it.shift.from).ok()?;
-            Some(published_change(&week, vec![it.shift.clone()], Vec::new(), author))
+            let worked = part_before(&it.shift, self.now);
+            Some(published_change(&week, vec![it.shift.clone()], Vec::from_iter(worked), author))
         });
         std::iter::once(decided).chain(removals).collect()
     }
@@ -355,16 +377,20 @@ impl<'a> Planner<'a> {
         Ok((self.week_at(&version.staff_group_id, from)?, &version.shift))
     }
 
+    fn week_of(&self, terms: &SwapTerms) -> Result<Week, Rejection> {
+        match terms {
+            SwapTerms::Extra { shift, .. } if shift.to <= self.now => {
+                Err(Rejection::NotPossible("the shift is over"))
+            }
+            SwapTerms::Extra { staff_group_id, shift } => self.week_at(staff_group_id, shift.from),
+            SwapTerms::Exchange { given, .. } => Ok(self.published(&given.agent_id, given.from)?.0),
+        }
+    }
+
     /// The change of the published roster that a swap makes.
     fn carry_out(&self, terms: &SwapTerms, author: &str) -> Result<WorkforceFact, Rejection> {
         let (removed, added) = terms.changes();
-        let week = match terms {
-            SwapTerms::Extra { shift, .. } if shift.to <= self.now => {
-                return Err(Rejection::NotPossible("the shift is over"));
-            }
-            SwapTerms::Extra { staff_group_id, shift } => self.week_at(staff_group_id, shift.from)?,
-            SwapTerms::Exchange { given, .. } => self.published(&given.agent_id, given.from)?.0,
-        };
+        let week = self.week_of(terms)?;
         if let Some(gone) = removed.iter().find(|it| !self.roster(&week).published.contains(*it)) {
             return Err(Rejection::ShiftGone(gone.agent_id.clone()));
         }
@@ -408,6 +434,14 @@ impl<'a> Planner<'a> {
             detail: "the two agents serve no queue in common".to_owned(),
         })
     }
+}
+
+/// A shift up to the last whole minute before an instant; `None` when it has not begun by then.
+fn part_before(shift: &Shift, at: Timestamp) -> Option<Shift> {
+    let to = at.floor_to(Millis::from_secs(60));
+    let begun = shift.activities.iter().filter(|it| it.from < to);
+    let activities = begun.map(|it| PlannedActivity { to: it.to.min(to), ..*it }).collect();
+    (shift.from < to).then(|| Shift { to, activities, ..shift.clone() })
 }
 
 fn published_change(week: &Week, removed: Vec<Shift>, added: Vec<Shift>, author: &str) -> WorkforceFact {

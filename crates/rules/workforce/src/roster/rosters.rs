@@ -2,12 +2,13 @@
 
 use std::cell::OnceCell;
 
+use jiff::civil::Date;
 use trunkline_model::facts::workforce::Shift;
 use trunkline_model::kernel::Saved;
 use trunkline_model::kernel::rows::{Order, Rows, below, between, end_of, read};
 use trunkline_model::vocabulary::{AbsenceId, AgentId, Millis, StaffGroupId, SwapId, Timestamp};
 
-use super::records::{Absence, Excuse, SHIFT_LENGTH_MAX, ShiftVersion, Swap, WeekRoster};
+use super::records::{Absence, Excuse, RosterAtApproval, SHIFT_LENGTH_MAX, ShiftVersion, Swap, WeekRoster};
 
 /// A key that sorts by time. No roster lies before 1970.
 pub(super) fn timed(prefix: &str, at: Timestamp) -> String {
@@ -18,18 +19,34 @@ pub(super) fn timed(prefix: &str, at: Timestamp) -> String {
 pub struct Rosters<'a> {
     rows: &'a dyn Rows,
     weeks: RowCache<WeekRoster>,
+    publications: RowCache<Option<Timestamp>>,
     versions: RowCache<Vec<Vec<ShiftVersion>>>,
 }
 
 impl<'a> Rosters<'a> {
     pub fn new(rows: &'a dyn Rows) -> Self {
-        Self { rows, weeks: RowCache::default(), versions: RowCache::default() }
+        Self {
+            rows,
+            weeks: RowCache::default(),
+            publications: RowCache::default(),
+            versions: RowCache::default(),
+        }
     }
 
     /// The roster of the week that begins on `monday`, written as `2027-03-22`. It is empty until a planner drafts it.
     pub fn week(&self, staff_group_id: &StaffGroupId, monday: &str) -> &WeekRoster {
         let key = format!("week/{staff_group_id}/{monday}");
         self.weeks.get(&key, || read(self.rows, &key).unwrap_or_default())
+    }
+
+    /// When a planner first published a week. An accepted offer puts a shift into a week without that.
+    pub(super) fn first_published_at(
+        &self,
+        staff_group_id: &StaffGroupId,
+        monday: Date,
+    ) -> Option<Timestamp> {
+        let key = format!("published/{staff_group_id}/{monday}");
+        *self.publications.get(&key, || read(self.rows, &key))
     }
 
     /// A staff group's shifts that overlap a span. With `draft`, a week's draft stands for its published roster.
@@ -83,6 +100,16 @@ impl<'a> Rosters<'a> {
         read(self.rows, &format!("absence/{absence_id}"))
     }
 
+    /// The published shifts that start in an absence. A shift belongs to the day on which it starts.
+    pub fn shifts_in<'s>(&'s self, absence: &Absence) -> impl Iterator<Item = &'s ShiftVersion> + use<'s> {
+        let from = absence.from;
+        self.shifts_of(&absence.agent_id, from, absence.to).filter(move |it| from <= it.shift.from)
+    }
+
+    pub(super) fn roster_at_approval(&self, absence_id: &AbsenceId) -> RosterAtApproval {
+        read(self.rows, &format!("absence-roster/{absence_id}")).unwrap_or_default()
+    }
+
     /// An agent's requests for leave that ends after `at`, by id.
     pub fn absences_after(&self, agent_id: &AgentId, at: Timestamp) -> Vec<(AbsenceId, Absence)> {
         self.ending_after(&format!("absence-end/{agent_id}"), at, |id| self.absence(id))
@@ -124,7 +151,7 @@ impl<'a> Rosters<'a> {
 
 /// Decoded rows by key, in a trie of the keys' hashes. An entry never moves, so a query keeps references while it reads more.
 #[derive(Default)]
-struct RowCache<T>(OnceCell<Box<CachedRow<T>>>);
+pub(super) struct RowCache<T>(OnceCell<Box<CachedRow<T>>>);
 
 struct CachedRow<T> {
     key: String,
@@ -133,7 +160,7 @@ struct CachedRow<T> {
 }
 
 impl<T: Default> RowCache<T> {
-    fn get(&self, key: &str, load: impl FnOnce() -> T) -> &T {
+    pub fn get(&self, key: &str, load: impl FnOnce() -> T) -> &T {
         let mut hash = key
             .bytes()
             .fold(0_u64, |hash, byte| (hash ^ u64::from(byte)).wrapping_mul(0x9e37_79b9_7f4a_7c15));

@@ -11,7 +11,7 @@ use trunkline_model::kernel::{Rng, replay};
 use trunkline_model::samples::{self, id};
 use trunkline_model::vocabulary::{Clause, Millis, SkillId, SkillLevel, Timestamp};
 use trunkline_workforce_rules::forecast::{StaffedQueue, StaffingRules};
-use trunkline_workforce_rules::roster::{Need, Planner, QUARTER, Week};
+use trunkline_workforce_rules::roster::{Need, Overtime, Planner, QUARTER, Week};
 use trunkline_workforce_rules::skills::SkillMap;
 
 use super::task::{DAY, Task, TaskAgent, TaskNeed, TaskShift, Work};
@@ -110,7 +110,8 @@ impl Centre {
     pub fn draft(&self, seed: u64, move_count: Option<u64>) -> Result<(Vec<Work>, u64), String> {
         let planner = self.planner();
         let need = self.need(planner.skills(&self.week))?;
-        let input = planner.solver_input(&self.week, &need).map_err(|it| it.to_string())?;
+        let input =
+            planner.solver_input(&self.week, &need, Overtime::Avoided).map_err(|it| it.to_string())?;
         let (shifts, move_count) = input
             .solve(seed, move_count.unwrap_or(input.move_count()), |_| true)
             .map_err(|it| it.to_string())?;

@@ -4,7 +4,7 @@ use trunkline_model::samples::id;
 use trunkline_model::vocabulary::{Millis, Timestamp};
 
 use super::{Centre, HOUR, germany};
-use crate::roster::{QUARTER, Rule, Week};
+use crate::roster::{Overtime, QUARTER, Rule, Week};
 
 /// So many agents from 06:00 to 22:00 on each day.
 fn need(week: &Week, agent_count: u32) -> Vec<u32> {
@@ -18,7 +18,7 @@ fn solve(centre: &mut Centre, needed: &[u32], seed: u64) -> Vec<Shift> {
     let week = centre.week();
     let (shifts, _) = centre
         .planner()
-        .solver_input(&week, &centre.need(&week, needed))
+        .solver_input(&week, &centre.need(&week, needed), Overtime::Avoided)
         .unwrap()
         .solve(seed, 100_000, |_| true)
         .unwrap();
@@ -53,7 +53,7 @@ fn a_draft_keeps_rules_leave_and_pinned_shifts_and_names_what_binds() {
     centre.draft(&week, pinned.clone());
     let shifts = solve(&mut centre, &need(&week, 3), 1);
     assert!(shifts.contains(&pinned[0]));
-    let work = |agent: &str| centre.planner().hours(&week, &id(agent), true).0;
+    let work = |agent: &str| centre.planner().hours(&week, &id(agent), true).work;
     assert_eq!((work("agt_anna"), work("agt_ben")), (Millis(40 * HOUR), Millis(24 * HOUR)));
     assert_eq!(binding_rule(&centre, true, week.at(2, 180)), Some(Rule::Templates));
     assert_eq!(shifts, solve(&mut centre, &need(&week, 3), 1));
@@ -104,7 +104,8 @@ fn a_week_for_a_thousand_agents_is_legal_and_covers_a_need_that_their_hours_just
         let first = (week.at(day, 360).since(week.midnight(0)).0 / QUARTER.0) as usize;
         (0..64).for_each(|quarter| needed[first + quarter] = profile[quarter / 4] * percent / 100);
     }
-    let input = centre.planner().solver_input(&week, &centre.need(&week, &needed)).unwrap();
+    let input =
+        centre.planner().solver_input(&week, &centre.need(&week, &needed), Overtime::Avoided).unwrap();
     centre.draft(&week, input.solve(1, input.move_count(), |_| true).unwrap().0);
     assert_eq!(centre.planner().violations(&week, true), []);
     let scheduled = centre.scheduled(&week, true);

@@ -1,12 +1,16 @@
 //! A staff group in Berlin under German rules, in the week whose Sunday has 23 hours.
 
 mod adherence;
+mod clock_change;
 mod draft;
+mod hours;
 mod requests;
 mod rules;
+mod seeded;
 mod skills;
 
 use std::collections::BTreeMap;
+use std::ops::RangeInclusive;
 
 use trunkline_directory_rules::Directory;
 use trunkline_model::facts::workforce::{Shift, WorkforceFact};
@@ -18,7 +22,7 @@ use trunkline_model::samples::{self, id, revision};
 use trunkline_model::vocabulary::{Millis, Timestamp};
 
 use super::sheet::{self, SheetRow};
-use super::{Need, Planner, Rejection, Week};
+use super::{Need, Overtime, Planner, QUARTER, Rejection, Week};
 
 const HOUR: i64 = 3_600_000;
 
@@ -32,6 +36,41 @@ fn germany() -> WorkRules {
     WorkRules::germany(id("wrk_germany"))
 }
 
+fn agent(name: &str, week_hours: i64) -> Agent {
+    Agent { name: name.to_owned(), week_ms: Millis(week_hours * HOUR), ..samples::agent(name) }
+}
+
+/// A shift starts at each of these hours.
+fn template(starts: RangeInclusive<u16>, length_minutes: i64) -> ShiftTemplate {
+    ShiftTemplate {
+        first_start_minute: starts.start() * 60,
+        last_start_minute: starts.end() * 60,
+        step_ms: Millis(HOUR),
+        length_ms: Millis(length_minutes * 60_000),
+        breaks: Vec::new(),
+        staff_group_ids: Vec::new(),
+    }
+}
+
+fn definitions(
+    work_rules: Vec<WorkRules>,
+    shift_templates: Vec<ShiftTemplate>,
+    agents: Vec<Agent>,
+) -> Vec<DirectoryFact> {
+    let operator = Operator {
+        staff_groups: vec![StaffGroup::new(id("stg_travel"), vec![id("que_travel")])],
+        rostering: Rostering { work_rules, shift_templates, ..Rostering::default() },
+        ..samples::operator()
+    };
+    let facts = [
+        revision(1, 0),
+        DirectoryFact::OperatorDefined(operator),
+        DirectoryFact::CompanyDefined(samples::company("aurora")),
+        DirectoryFact::QueueDefined(samples::queue("travel")),
+    ];
+    facts.into_iter().chain(agents.into_iter().map(DirectoryFact::AgentDefined)).collect()
+}
+
 impl Centre {
     /// Anna, Ben and Cleo have 40 hours by contract. Shifts of 8:30 h start every hour from 06:00 to 14:00.
     fn new(rules: WorkRules) -> Self {
@@ -39,38 +78,17 @@ impl Centre {
     }
 
     fn with_agents(rules: WorkRules, names: &[&str]) -> Self {
-        let template = ShiftTemplate {
-            first_start_minute: 360,
-            last_start_minute: 840,
-            step_ms: Millis(HOUR),
-            length_ms: Millis(17 * HOUR / 2),
-            breaks: Vec::new(),
-            staff_group_ids: Vec::new(),
-        };
-        let operator = Operator {
-            staff_groups: vec![StaffGroup::new(id("stg_travel"), vec![id("que_travel")])],
-            rostering: Rostering {
-                work_rules: vec![rules],
-                shift_templates: vec![template],
-                ..Rostering::default()
-            },
-            ..samples::operator()
-        };
-        let mut facts = vec![
-            revision(1, 0),
-            DirectoryFact::OperatorDefined(operator),
-            DirectoryFact::CompanyDefined(samples::company("aurora")),
-            DirectoryFact::QueueDefined(samples::queue("travel")),
-        ];
         // `a=Алёна` gives `agt_a` a name that no id can hold.
-        let agent = |entry: &str| {
+        let named = |entry: &&str| {
             let (id, name) = entry.split_once('=').unwrap_or((entry, entry));
-            let (name, week_ms) = (name.to_owned(), Millis(40 * HOUR));
-            DirectoryFact::AgentDefined(Agent { name, week_ms, ..samples::agent(id) })
+            Agent { name: name.to_owned(), ..agent(id, 40) }
         };
-        facts.extend(names.iter().copied().map(agent));
+        Self::of(&definitions(vec![rules], vec![template(6..=14, 510)], names.iter().map(named).collect()))
+    }
+
+    fn of(facts: &[DirectoryFact]) -> Self {
         // 1 March 2027.
-        Self { directory: replay(&facts), rows: BTreeMap::new(), now: Timestamp(1_803_859_200_000) }
+        Self { directory: replay(facts), rows: BTreeMap::new(), now: Timestamp(1_803_859_200_000) }
     }
 
     fn planner(&self) -> Planner<'_> {
@@ -122,6 +140,30 @@ impl Centre {
             move_count: 0,
             author,
         }]);
+    }
+
+    /// Drafts a week that needs `agent_count(at)` agents in each quarter-hour.
+    fn solve(
+        &mut self,
+        week: &Week,
+        overtime: Overtime,
+        agent_count: impl Fn(Timestamp) -> u32,
+    ) -> Vec<Shift> {
+        let starts = (week.midnight(0).0..week.midnight(8).0).step_by(QUARTER.0 as usize);
+        let need = self.need(week, &Vec::from_iter(starts.map(Timestamp).map(agent_count)));
+        let input = self.planner().solver_input(week, &need, overtime).unwrap();
+        let (shifts, _) = input.solve(1, 50_000, |_| true).unwrap();
+        self.draft(week, shifts.clone());
+        assert_eq!(self.planner().violations(week, true), []);
+        shifts
+    }
+
+    /// Records absence from one day of March to another.
+    fn record_absence(&mut self, name: &str, days: [u32; 2]) {
+        let [first, last] = days.map(|day| format!("2027-03-{day:02}"));
+        let (absence_id, agent_id) = (id(&format!("abs_n{}", self.rows.len())), id(&format!("agt_{name}")));
+        let facts = self.planner().request_leave(absence_id, &agent_id, [&first, &last], true, "").unwrap();
+        self.fold(facts);
     }
 
     fn publish(&mut self, week: &Week, rows: &str) {

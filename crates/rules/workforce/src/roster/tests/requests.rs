@@ -81,7 +81,8 @@ fn an_extra_shift_goes_to_agents_who_are_free_and_rested_and_counts_once_accepte
     let (mut centre, [anna, _, cleo]) = (centre(), agents());
     let week = centre.week();
     let span = (week.at(2, 480), week.at(2, 660));
-    assert_eq!(centre.planner().candidates(&week, span, &[]).unwrap(), [&anna, &cleo]);
+    let candidates = centre.planner().candidates(&week, span, &[]).unwrap();
+    assert_eq!(Vec::from_iter(candidates.iter().map(|it| it.agent_id)), [&anna, &cleo]);
     run(&mut centre, |it| Ok(vec![it.offer(id("swp_one"), &week, &cleo, span, "")?])).unwrap();
     let scheduled = |centre: &Centre| centre.scheduled(&week, false)[2 * 96 + 32];
     assert_eq!(scheduled(&centre), 0);

@@ -56,11 +56,18 @@ fn the_checker_names_each_broken_rule_with_its_value() {
             days(&[22], "08:00,16:00,08:30-09:00"),
             Some((Rule::Breaks, "7:00 h without a break, more than 6:00 h")),
         ),
+        (germany(), "", days(&[22, 23, 24, 25, 26], "09:00,18:00"), None),
         (
             germany(),
             "",
+            days(&[22, 23, 24, 25, 26, 27], "09:00,18:00"),
+            Some((Rule::WeekHours, "51:00 h in the week, more than 48:00 h")),
+        ),
+        (
+            WorkRules { overtime_ms_max: Some(Millis::ZERO), ..germany() },
+            "",
             days(&[22, 23, 24, 25, 26], "09:00,18:00"),
-            Some((Rule::ContractHours, "42:30 h in the week, more than the contract's 40:00 h")),
+            Some((Rule::Overtime, "2:30 h of overtime, more than 0:00 h")),
         ),
         (
             germany(),

@@ -5,7 +5,7 @@ use trunkline_model::vocabulary::{Millis, SkillLevel, Step, Timestamp};
 
 use super::{Centre, HOUR, germany};
 use crate::forecast::{StaffedQueue, StaffingRules};
-use crate::roster::{Need, Rejection, RequestId, Rule};
+use crate::roster::{Need, Overtime, Rejection, RequestId, Rule};
 
 /// Monday 08:00 to 12:00.
 const MORNING: std::ops::Range<usize> = 32..48;
@@ -206,8 +206,10 @@ fn only_agents_with_the_skill_explain_and_close_its_shortfall() {
         shortfalls.iter().map(|it| planner.binding_rule(&week, false, &need.skills, it)).collect();
     assert_eq!(rules, [None, Some(Rule::Absence), Some(Rule::Skills)]);
 
-    let candidates =
-        |queue_id: &str| planner.candidates(&week, (week.at(1, 480), week.at(1, 720)), &[id(queue_id)]);
+    let candidates = |queue_id: &str| {
+        let found = planner.candidates(&week, (week.at(1, 480), week.at(1, 720)), &[id(queue_id)])?;
+        Ok(Vec::from_iter(found.iter().map(|it| it.agent_id)))
+    };
     assert_eq!(candidates("que_en"), Ok(vec![&id("agt_ben"), &id("agt_cleo")]));
     assert_eq!(candidates("que_travel"), Err(Rejection::UnknownQueue(id("que_travel"))));
 }
@@ -254,7 +256,7 @@ fn a_draft_has_an_agent_of_each_skill_whenever_it_is_needed() {
     };
     let need = need_of(&centre, &staffed(calls));
     for seed in 1..=3 {
-        let input = centre.planner().solver_input(&week, &need).unwrap();
+        let input = centre.planner().solver_input(&week, &need, Overtime::Avoided).unwrap();
         centre.draft(&week, input.solve(seed, 300_000, |_| true).unwrap().0);
         assert_eq!(centre.planner().violations(&week, true), []);
         let cover = centre.planner().cover(&week, &need, true);

@@ -1,0 +1,207 @@
+//! An agent's hours against the contract: leave, overtime, and the balance over a period (docs/adr/0113-overtime.md).
+
+use std::ops::Range;
+
+use jiff::ToSpan as _;
+use jiff::civil::Date;
+use trunkline_model::facts::workforce::{RequestStatus, Shift};
+use trunkline_model::facts::{BalancePeriod, WorkRules};
+use trunkline_model::vocabulary::{AgentId, Millis, StaffGroupId, Timestamp};
+
+use super::records::{Absence, RosterAtApproval, ShiftVersion};
+use super::week::instant;
+use super::{Planner, Week};
+
+/// An agent's hours in a week.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub struct WeekHours {
+    pub work: Millis,
+    /// Zero for none.
+    pub contract: Millis,
+    /// The part of `contract` that leave stands for.
+    pub leave: Millis,
+    pub overtime: Millis,
+    /// At the end of the week; `None` when none is kept.
+    pub balance: Option<Millis>,
+}
+
+/// What an agent owes in a week, and what the period's other weeks leave to it.
+#[derive(Debug, Clone, Copy, Default)]
+pub(super) struct WeekTarget {
+    /// Zero for none.
+    pub contract: Millis,
+    leave: Millis,
+    /// The balance at the start of the week; `None` when none is kept.
+    pub carried: Option<Millis>,
+    /// The most by which later weeks raise the balance.
+    pub later_rise: Millis,
+}
+
+impl WeekTarget {
+    /// The work that the contract asks for.
+    pub fn work(&self) -> Millis {
+        self.contract - self.leave
+    }
+
+    pub fn overtime(&self, work: Millis) -> Millis {
+        if self.contract == Millis::ZERO { Millis::ZERO } else { (work - self.work()).max(Millis::ZERO) }
+    }
+
+    /// The overtime that keeps the balance within its limit, in this week and in later ones. Work up to the target is always
+    /// allowed: else a lowered limit would take an agent's contract hours away.
+    pub fn balance_room(&self, rules: &WorkRules) -> Option<Millis> {
+        Some((rules.balance_ms_max? - self.carried? - self.later_rise).max(Millis::ZERO))
+    }
+
+    /// The most work that the rules allow.
+    pub fn work_max(&self, rules: &WorkRules) -> Option<Millis> {
+        let overtime = [rules.overtime_ms_max, self.balance_room(rules)].into_iter().flatten().min();
+        let by_contract = overtime.filter(|_| self.contract > Millis::ZERO).map(|it| self.work() + it);
+        by_contract.into_iter().chain(Some(rules.week_ms_max).filter(|it| *it > Millis::ZERO)).min()
+    }
+
+    /// What a week adds to the balance. Hours are missing only in a week that was `rostered`.
+    fn change(&self, work: Millis, rostered: bool) -> Millis {
+        if rostered && self.contract > Millis::ZERO { work - self.work() } else { self.overtime(work) }
+    }
+}
+
+/// Approved leave, with the agent's shifts as they were before.
+type Leave = (Absence, RosterAtApproval);
+
+impl Planner<'_> {
+    pub fn hours(&self, week: &Week, agent_id: &AgentId, draft: bool) -> WeekHours {
+        let (target, work) = (self.target(week, agent_id), self.work(week, agent_id, draft));
+        let drafted = draft && self.roster(week).draft.is_some();
+        let balance = |carried: Millis| {
+            let member = self.group_at(agent_id, week.midnight(0)) == Some(&week.staff_group_id);
+            carried + target.change(work, (drafted && member) || self.was_rostered(agent_id, week.monday))
+        };
+        WeekHours {
+            work,
+            contract: target.contract,
+            leave: target.leave,
+            overtime: target.overtime(work),
+            balance: target.carried.map(balance),
+        }
+    }
+
+    /// The overtime that so much more work would add to an agent's week.
+    pub(super) fn added_overtime(
+        &self,
+        week: &Week,
+        agent_id: &AgentId,
+        draft: bool,
+        added: Millis,
+    ) -> Millis {
+        let (target, work) = (self.target(week, agent_id), self.work(week, agent_id, draft));
+        (target.overtime(work + added) - target.overtime(work)).max(Millis::ZERO)
+    }
+
+    /// The work in an agent's shifts of the week, in any staff group.
+    pub(super) fn work(&self, week: &Week, agent_id: &AgentId, draft: bool) -> Millis {
+        work_in(self.shifts_around(week, agent_id, draft), &(week.midnight(0)..week.midnight(7)))
+    }
+
+    pub(super) fn target(&self, week: &Week, agent_id: &AgentId) -> WeekTarget {
+        *self.targets.get(&format!("{agent_id}/{}", week.monday), || self.read_target(week, agent_id))
+    }
+
+    fn read_target(&self, week: &Week, agent_id: &AgentId) -> WeekTarget {
+        if self.contract(agent_id, &self.days(week.monday, 0..7)) == Millis::ZERO {
+            return WeekTarget::default();
+        }
+        let period = self.work_rules(week, agent_id).balance_period;
+        let mondays = period.map_or(vec![week.monday], |it| mondays_of_period(it, week.monday));
+        let whole = self.days(mondays[0], 0..7 * mondays.len() as i32);
+        let shifts: Vec<&Shift> =
+            self.rosters.shifts_of(agent_id, whole.start, whole.end).map(|it| &it.shift).collect();
+        let leave: Vec<Leave> = (self.rosters.absences_after(agent_id, whole.start).into_iter())
+            .filter(|(_, it)| it.status == RequestStatus::Approved && it.from < whole.end)
+            .map(|(absence_id, it)| (it, self.rosters.roster_at_approval(&absence_id)))
+            .collect();
+        let target = |monday: Date| {
+            let contract = self.contract(agent_id, &self.days(monday, 0..7));
+            let leave = self.leave_hours(monday, contract, &leave, &shifts);
+            WeekTarget { contract, leave, ..WeekTarget::default() }
+        };
+        let change = |monday: &Date| {
+            let work = work_in(shifts.iter().copied(), &self.days(*monday, 0..7));
+            target(*monday).change(work, self.was_rostered(agent_id, *monday))
+        };
+        let later = mondays.iter().filter(|it| **it > week.monday).map(change);
+        WeekTarget {
+            carried: period.map(|_| mondays.iter().filter(|it| **it < week.monday).map(change).sum()),
+            later_rise: later.rfold(Millis::ZERO, |rise, change| (change + rise).max(Millis::ZERO)),
+            ..target(week.monday)
+        }
+    }
+
+    /// A week that is over keeps the contract that it had at its end. One from before the agent was defined has today's.
+    fn contract(&self, agent_id: &AgentId, week: &Range<Timestamp>) -> Millis {
+        let last = week.end - Millis(1);
+        let instants = [self.now.clamp(week.start, last), last, week.start, self.now];
+        instants
+            .iter()
+            .find_map(|at| self.directory.agent(agent_id, *at))
+            .map_or(Millis::ZERO, |it| it.week_ms)
+    }
+
+    /// Leave in a week that was rostered stands for the work that it took away, so a sick day leaves the balance as it was.
+    /// Before that, a day from Monday to Friday stands for a fifth of the contract.
+    fn leave_hours(&self, monday: Date, contract: Millis, leave: &[Leave], shifts: &[&Shift]) -> Millis {
+        let week = self.days(monday, 0..7);
+        let mut days = [Millis::ZERO; 7];
+        for (absence, before) in leave.iter().filter(|(it, _)| it.from < week.end && week.start < it.to) {
+            let published = |it: &ShiftVersion| {
+                let since = self.rosters.first_published_at(&it.staff_group_id, monday);
+                week.contains(&it.shift.from) && since.is_some_and(|at| at <= before.approved_at)
+            };
+            let rostered = before.shifts.iter().any(published);
+            for (nth, hours) in (0..).zip(&mut days) {
+                let day = self.days(monday, nth..nth + 1);
+                let stands_for = if rostered {
+                    work_in(before.shifts.iter().map(|it| &it.shift), &day)
+                        - work_in(shifts.iter().copied(), &day)
+                } else {
+                    Millis(i64::from(nth < 5) * contract.0 / 5)
+                };
+                if (absence.from..absence.to).contains(&day.start) {
+                    *hours = stands_for.max(*hours);
+                }
+            }
+        }
+        days.into_iter().sum::<Millis>().min(contract)
+    }
+
+    /// Whether a planner has published the week for the staff group that the agent was in at its start.
+    fn was_rostered(&self, agent_id: &AgentId, monday: Date) -> bool {
+        let group = self.group_at(agent_id, instant(&self.zone, monday, 0));
+        group.is_some_and(|it| self.rosters.first_published_at(it, monday).is_some())
+    }
+
+    fn group_at(&self, agent_id: &AgentId, at: Timestamp) -> Option<&StaffGroupId> {
+        let group = self.directory.staff_group_of(self.directory.agent(agent_id, at)?, at);
+        group.map(|it| &it.staff_group_id)
+    }
+
+    fn days(&self, monday: Date, days: Range<i32>) -> Range<Timestamp> {
+        let midnight = |day: i32| instant(&self.zone, monday.saturating_add(day.days()), 0);
+        midnight(days.start)..midnight(days.end)
+    }
+}
+
+fn work_in<'a>(shifts: impl IntoIterator<Item = &'a Shift>, span: &Range<Timestamp>) -> Millis {
+    shifts.into_iter().filter(|it| span.contains(&it.from)).map(Shift::work).sum()
+}
+
+/// The Mondays of a week's period. A week belongs to the period of its Thursday, as to its year in ISO 8601.
+fn mondays_of_period(period: BalancePeriod, monday: Date) -> Vec<Date> {
+    let number = |monday: &Date| {
+        let thursday = monday.saturating_add(3.days());
+        (thursday.year(), (thursday.month() - 1) / period.month_count())
+    };
+    let reach = i32::from(period.month_count()) * 5;
+    let near = (-reach..=reach).map(|nth| monday.saturating_add(nth.weeks()));
+    near.filter(|it| number(it) == number(&monday)).collect()
+}

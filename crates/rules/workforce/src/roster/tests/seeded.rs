@@ -1,0 +1,201 @@
+//! Drafts and publishes random weeks, and judges them by the manual's rules, with no code of the solver or of `check.rs`.
+
+use std::collections::{BTreeMap, BTreeSet};
+
+use jiff::ToSpan as _;
+use jiff::civil::{Date, date};
+use trunkline_model::facts::workforce::Shift;
+use trunkline_model::facts::{Agent, BalancePeriod, ShiftTemplate, WorkRules};
+use trunkline_model::samples::id;
+use trunkline_model::vocabulary::{Millis, Timestamp};
+
+use super::{Centre, HOUR, agent, definitions, germany, template};
+use crate::roster::{Overtime, QUARTER};
+
+/// The weeks of one centre. The fourth has a clock change, and the fifth begins a month.
+const WEEK_COUNT: i32 = 5;
+
+struct Dice(u64);
+
+impl Dice {
+    fn pick<T: Clone>(&mut self, values: &[T]) -> T {
+        self.0 = self.0.wrapping_mul(6_364_136_223_846_793_005).wrapping_add(1_442_695_040_888_963_407);
+        values[(self.0 >> 33) as usize % values.len()].clone()
+    }
+}
+
+fn work_rules(dice: &mut Dice, name: &str) -> WorkRules {
+    let hours = |it: i64| Millis(it * HOUR);
+    WorkRules {
+        work_rule_id: id(name),
+        day_ms_max: hours(dice.pick(&[8, 9, 10])),
+        week_ms_max: hours(dice.pick(&[40, 48, 60])),
+        rest_ms_min: hours(dice.pick(&[11, 12, 16, 24])),
+        work_day_count_max: dice.pick(&[3, 5, 6]),
+        off_day_count_min: dice.pick(&[0, 2]),
+        weekend_count_max: dice.pick(&[0, 2, 3]),
+        overtime_ms_max: dice.pick(&[None, Some(0), Some(4), Some(8)]).map(hours),
+        balance_period: Some(BalancePeriod::Month),
+        balance_ms_max: dice.pick(&[None, Some(0), Some(10)]).map(hours),
+        ..germany()
+    }
+}
+
+/// One agent's published weeks, and all that they are judged by.
+#[derive(Clone)]
+struct Record {
+    first_monday: Date,
+    rules: WorkRules,
+    contract: i64,
+    /// Days count from the first Monday.
+    leave: BTreeSet<i32>,
+    shifts: Vec<Shift>,
+}
+
+impl Record {
+    fn broken_rules(&self) -> BTreeSet<&'static str> {
+        let (rules, mut broken) = (&self.rules, BTreeSet::new());
+        let mut need = |name, kept: bool| broken.extend((!kept).then_some(name));
+        let mut work_by_day = BTreeMap::new();
+        for (nth, shift) in self.shifts.iter().enumerate() {
+            let local =
+                jiff::Timestamp::from_millisecond(shift.from.0).unwrap().in_tz("Europe/Berlin").unwrap();
+            let day = (local.date() - self.first_monday).get_days();
+            let breaks = Vec::from_iter(shift.activities.iter().map(|it| it.to.0 - it.from.0));
+            let (pause, work) =
+                (breaks.iter().sum::<i64>(), shift.to.0 - shift.from.0 - breaks.iter().sum::<i64>());
+            let inner = shift.activities.iter().flat_map(|it| [it.from.0, it.to.0]);
+            let edges = Vec::from_iter([shift.from.0].into_iter().chain(inner).chain([shift.to.0]));
+            need("one shift a day", work_by_day.insert(day, work).is_none());
+            need("leave", !self.leave.contains(&day));
+            need("day", work <= rules.day_ms_max.0);
+            need(
+                "breaks",
+                (work <= 6 * HOUR || pause >= HOUR / 2) && (work <= 9 * HOUR || pause >= 3 * HOUR / 4),
+            );
+            need("breaks", breaks.iter().all(|it| *it >= HOUR / 4));
+            need("breaks", edges.chunks(2).all(|it| (1..=6 * HOUR).contains(&(it[1] - it[0]))));
+            need("rest", nth == 0 || shift.from.0 - self.shifts[nth - 1].to.0 >= rules.rest_ms_min.0);
+        }
+        let marks: String =
+            (0..7 * WEEK_COUNT).map(|it| if work_by_day.contains_key(&it) { 'x' } else { '.' }).collect();
+        need("work days", !marks.contains(&"x".repeat(rules.work_day_count_max as usize + 1)));
+        need("days off", rules.off_day_count_min < 2 || !marks.contains("x.x"));
+        let weekends =
+            Vec::from_iter(marks.as_bytes().chunks(7).map(|it| u32::from(it[5..].contains(&b'x'))));
+        let most = rules.weekend_count_max;
+        need("weekends", most == 0 || weekends.windows(4).all(|it| it.iter().sum::<u32>() <= most));
+        let mut balance = 0;
+        for week in 0..WEEK_COUNT {
+            let work: i64 = work_by_day.range(7 * week..7 * week + 7).map(|it| it.1).sum();
+            let owed = self.contract / 5 * (5 - self.leave.range(7 * week..7 * week + 5).count() as i64);
+            let above = if self.contract == 0 { 0 } else { work - owed };
+            balance = if week == 4 { above } else { balance + above };
+            need("week", work <= rules.week_ms_max.0);
+            need("overtime", rules.overtime_ms_max.is_none_or(|most| above <= most.0));
+            need("balance", above <= 0 || rules.balance_ms_max.is_none_or(|most| balance <= most.0));
+        }
+        broken
+    }
+}
+
+fn records(seed: u64) -> Vec<Record> {
+    let dice = &mut Dice(seed);
+    let first_monday = dice.pick(&[date(2027, 3, 1), date(2027, 10, 4)]);
+    let rules = vec![work_rules(dice, "wrk_one"), work_rules(dice, "wrk_two")];
+    let templates = [0, 6, 13, 21].map(|hour| ShiftTemplate {
+        step_ms: Millis(2 * HOUR),
+        ..template(hour..=hour + 2, dice.pick(&[240, 360, 510, 510, 570]))
+    });
+    let (mut agents, mut records) = (Vec::new(), Vec::new());
+    for nth in 0..5 {
+        let (rules, hours) = (dice.pick(&rules), dice.pick(&[0, 20, 30, 40, 40]));
+        agents.push(Agent {
+            work_rule_id: Some(rules.work_rule_id.clone()),
+            ..agent(&format!("a{nth}"), hours)
+        });
+        records.push(Record {
+            first_monday,
+            rules,
+            contract: hours * HOUR,
+            leave: BTreeSet::new(),
+            shifts: Vec::new(),
+        });
+    }
+    let mut centre = Centre::of(&definitions(rules, templates.into(), agents.clone()));
+    centre.now = centre.now - Millis(HOUR * 24);
+    let day = |day: i32| (first_monday + day.days()).to_string();
+    for (nth, (agent, record)) in agents.iter().zip(&mut records).enumerate() {
+        let first = dice.pick(&Vec::from_iter(0..7 * WEEK_COUNT));
+        let last = first + dice.pick(&[0, 2, 8]);
+        let dates = [day(first), day(last)];
+        let facts = centre.planner().request_leave(
+            id(&format!("abs_n{nth}")),
+            &agent.agent_id,
+            [&dates[0], &dates[1]],
+            true,
+            "",
+        );
+        centre.fold(facts.unwrap());
+        record.leave.extend(first..=last);
+    }
+    // Some weeks are planned after a later one.
+    for nth in dice.pick(&[[0, 1, 2, 3, 4], [0, 1, 2, 4, 3], [2, 0, 3, 1, 4]]) {
+        let week = centre.week_of(&day(7 * nth));
+        let (level, overtime) = (dice.pick(&[1, 2, 4]), dice.pick(&[Overtime::Avoided, Overtime::Allowed]));
+        let starts = (week.midnight(0).0..week.midnight(8).0).step_by(QUARTER.0 as usize);
+        let need = centre.need(&week, &Vec::from_iter(starts.map(|_| dice.pick(&[0, level, level]))));
+        let input = centre.planner().solver_input(&week, &need, overtime).unwrap();
+        let (shifts, _) =
+            input.solve(seed, 3_000, |_| true).unwrap_or_else(|why| panic!("seed {seed}: {why}"));
+        centre.draft(&week, shifts.clone());
+        let published = centre.planner().publish(&week, String::new());
+        centre.fold([published.unwrap_or_else(|why| panic!("seed {seed}: {why}"))]);
+        for (agent, record) in agents.iter().zip(&mut records) {
+            record.shifts.extend(shifts.iter().filter(|it| it.agent_id == agent.agent_id).cloned());
+            record.shifts.sort();
+        }
+    }
+    records
+}
+
+#[test]
+fn two_hundred_seeded_weeks_break_no_rule_and_would_break_each_stricter_one() {
+    let mut found = BTreeSet::new();
+    for seed in 0..200 / WEEK_COUNT as u64 {
+        for record in records(seed) {
+            assert_eq!(record.broken_rules(), BTreeSet::new(), "seed {seed}");
+            // The solver goes up to each limit, and this checker sees it.
+            let (rules, less) = (&record.rules, |it: Millis| it - QUARTER);
+            let rules = WorkRules {
+                day_ms_max: less(rules.day_ms_max),
+                week_ms_max: less(rules.week_ms_max),
+                rest_ms_min: rules.rest_ms_min + QUARTER,
+                work_day_count_max: rules.work_day_count_max - 1,
+                off_day_count_min: 2,
+                weekend_count_max: rules.weekend_count_max.saturating_sub(1),
+                overtime_ms_max: rules.overtime_ms_max.filter(|it| it.0 > 0).map(less),
+                balance_ms_max: rules.balance_ms_max.filter(|it| it.0 > 0).map(less),
+                ..rules.clone()
+            };
+            let longer = |it: &Shift| Shift { to: Timestamp(it.to.0 + 1), ..it.clone() };
+            let leave = record.leave.iter().map(|it| it + 1).collect();
+            found.extend(Record { rules, leave, ..record.clone() }.broken_rules());
+            let shifts = record.shifts.iter().map(longer).collect();
+            found.extend(Record { shifts, ..record }.broken_rules().take("breaks"));
+        }
+    }
+    let all = [
+        "balance",
+        "breaks",
+        "day",
+        "days off",
+        "leave",
+        "overtime",
+        "rest",
+        "week",
+        "weekends",
+        "work days",
+    ];
+    assert_eq!(found, all.into());
+}
