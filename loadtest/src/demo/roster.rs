@@ -107,7 +107,7 @@ pub fn with_teams(document: &str) -> String {
     for ((agent, surname), site) in agents().into_iter().zip(SURNAMES.split(' ').cycle()).zip(sites) {
         let RosterAgent { id, sip_user, given_name, .. } = &agent;
         let Team { id: team, skills, .. } = &TEAMS[agent.team];
-        let named = format!("id: {id}, name: {given_name} {surname}, team: {team},");
+        let named = format!("id: {id}, name: {given_name} {surname}, team: {team}, weekly_hours: 32h,");
         if agent.defined {
             document = document.replacen(&format!("id: {id}, name: {given_name},"), &named, 1);
         } else {

@@ -17,7 +17,7 @@ const HOUR_MS: i64 = 3_600_000;
 pub fn with_work_rules(document: &str) -> String {
     let anchor = "  staff_groups:\n";
     let rosters = "  rosters:
-    work_rules: [{ id: wrk_germany, preset: germany }]
+    work_rules: [{ id: wrk_germany, preset: germany, balance_period: quarter }]
     shift_templates:
       - { starts: 07:00-13:30, every: 30m, length: 8h30m }
       - { starts: 07:00-18:00, length: 4h }
