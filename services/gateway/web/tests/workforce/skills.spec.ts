@@ -1,15 +1,15 @@
 // A planner finds the day on which a small skill has no agent, although the group has more agents than it needs.
-import { parseDate, startOfWeek } from '@internationalized/date';
+import { parseDate } from '@internationalized/date';
 
 import { expectAccessible } from '../support/axe';
 import type { Cluster } from '../support/cluster';
 import { expect, test } from '../support/fixtures';
-import { HELIO, MIRA, REFUNDS, SUPPORT, today } from '../support/scene';
+import { HELIO, MIRA, REFUNDS } from '../support/scene';
+import { addStaffGroup, csv, GROUP, historyLines, laterWeek, publishShifts, ROSTER } from './rosters';
 
 const [TUESDAY, FRIDAY, SATURDAY] = [1, 4, 5];
 const SUPPORTERS = ['Anna', 'Ben', 'Carla', 'Dirk', 'Emma', 'Finn', 'Greta', 'Hans'];
 const idOf = (name: string) => `agt_${name.toLowerCase()}`;
-const csv = (lines: string[]) => Buffer.from(lines.join('\n')).toString('base64');
 
 interface Plan {
   /** The skills of each further agent, by name. */
@@ -36,23 +36,13 @@ const WITH_GAPS: Plan = {
 
 /** Publishes a week with calls and shifts from 09:00 to 17:00, and returns its dates. */
 async function publishWeek(cluster: Cluster, plan: Plan): Promise<(day: number) => string> {
-  const monday = startOfWeek(parseDate(today()), 'en-GB').add({ weeks: 2 });
-  const date = (days: number) => monday.add({ days }).toString();
-  const planning = `operator:
-  staff_groups: [{ id: stg_helio, name: Helio, queues: [${SUPPORT.id}, ${REFUNDS.id}] }]
-  rosters: { shift_templates: [{ starts: '09:00', length: 8h }] }\n`;
+  const date = laterWeek();
   const agent = (name: string, skill: string) =>
     `{ id: ${idOf(name)}, name: ${name}, sip_user: ${name}, sip_password: portal-test, skills: [${skill}] }`;
-  cluster.document = cluster.document.replace('operator:\n', planning);
-  await cluster.add({ agents: plan.agents.map(([name, skills]) => agent(name, skills)) });
+  const agents = plan.agents.map(([name, skills]) => agent(name, skills));
+  await addStaffGroup(cluster, "{ shift_templates: [{ starts: '09:00', length: 8h }] }", agents);
 
-  const history = ['Date,Time,Queue,Offered,AHT (seconds)'];
-  for (let days = 1; days <= 28; days++) {
-    for (let half = 18; half < 34; half++) {
-      const at = `${parseDate(today()).subtract({ days })},${String(half >> 1).padStart(2, '0')}:${half % 2 ? 30 : '00'}`;
-      history.push(`${at},Technical support,${plan.support}`, `${at},Refunds,${plan.refunds}`);
-    }
-  }
+  const history = historyLines(plan.support, plan.refunds);
   await cluster.post('/v1/companies/{company_id}/forecast/imports', {
     company_id: HELIO,
     file: { content: csv(history), fileName: 'history.csv', kind: 'INTERVAL_IMPORT_KIND_HISTORY' },
@@ -62,13 +52,10 @@ async function publishWeek(cluster: Cluster, plan: Plan): Promise<(day: number) 
   const shifts = [0, 1, 2, 3, 4, 5, 6].flatMap((day) =>
     plan.working(day).map((id) => `${id},${date(day)},09:00,17:00`),
   );
-  const week = { staff_group_id: 'stg_helio', week: date(0) };
-  const roster = '/v1/staff-groups/{staff_group_id}/rosters/{week}';
-  await cluster.post(`${roster}/import`, { ...week, content: csv(['agent,date,start,end', ...shifts]) });
-  await cluster.post(`${roster}/publication`, { ...week, author: 'portal test' });
+  await publishShifts(cluster, date(0), shifts);
   await expect
     .poll(async () => {
-      const { neededCount, shortfallCount } = await cluster.get(roster, week);
+      const { neededCount, shortfallCount } = await cluster.get(ROSTER, { staff_group_id: GROUP, week: date(0) });
       return neededCount.length > 0 && shortfallCount;
     })
     .toBe(plan.shortfallCount);
