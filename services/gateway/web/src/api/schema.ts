@@ -384,8 +384,8 @@ export interface paths {
         get?: never;
         put?: never;
         /**
-         * Records approved leave, such as a sick day, and removes the shifts in it.
-         * @description Records approved leave, such as a sick day, and removes the shifts in it.
+         * Records approved leave, such as a sick day, and removes the shifts that start in it. What is past stays.
+         * @description Records approved leave, such as a sick day, and removes the shifts that start in it. What is past stays.
          */
         post: operations["RecordAbsence"];
         delete?: never;
@@ -18747,7 +18747,7 @@ export interface components {
         /** @description A span in which an agent did not do what was planned. */
         "trunkline.workforce.v1.AdherenceException": {
             /**
-             * @description What the agent did at its end.
+             * @description What the agent did for the longest time in it.
              * @enum {string}
              */
             actual: "ADHERENCE_STATE_UNSPECIFIED" | "ADHERENCE_STATE_OFF" | "ADHERENCE_STATE_ON_QUEUE" | "ADHERENCE_STATE_BREAK" | "ADHERENCE_STATE_TRAINING" | "ADHERENCE_STATE_NOT_READY";
@@ -18760,8 +18760,10 @@ export interface components {
             fromMs: string;
             /** @description It lasts until now. */
             ongoing: boolean;
+            /** @description What happened, in order. There is at least one part. */
+            parts: components["schemas"]["trunkline.workforce.v1.ExceptionPart"][];
             /**
-             * @description What was planned at its end.
+             * @description What was planned for most of the time of `actual`.
              * @enum {string}
              */
             planned: "ADHERENCE_STATE_UNSPECIFIED" | "ADHERENCE_STATE_OFF" | "ADHERENCE_STATE_ON_QUEUE" | "ADHERENCE_STATE_BREAK" | "ADHERENCE_STATE_TRAINING" | "ADHERENCE_STATE_NOT_READY";
@@ -18869,13 +18871,36 @@ export interface components {
         };
         /** @description An agent's hours in a week. */
         "trunkline.workforce.v1.AgentWeek": {
+            /**
+             * Format: int64
+             * @description Of a candidate for an extra shift: the overtime that this shift would add.
+             */
+            addedOvertimeMs: string;
             /** @description The agent, `agt_…`. */
             agentId: string;
+            /**
+             * Format: int64
+             * @description Work and leave less the contract's hours, over the period up to the end of this week; may be negative. Absent when the
+             *     agent's work rules keep no balance.
+             */
+            balanceMs: string;
             /**
              * Format: int64
              * @description Its hours by contract; zero for none.
              */
             contractMs: string;
+            /**
+             * Format: int64
+             * @description The part of `contract_ms` that approved leave stands for.
+             */
+            leaveMs: string;
+            /**
+             * Format: int64
+             * @description The work above `contract_ms` less `leave_ms`; zero without a contract.
+             */
+            overtimeMs: string;
+            /** @description The week's Monday. */
+            week: string;
             /**
              * Format: int64
              * @description The work in its shifts.
@@ -18971,6 +18996,31 @@ export interface components {
         "trunkline.workforce.v1.DecideShiftRequestResponse": Record<string, never>;
         /** @description The answer of DiscardDraft. */
         "trunkline.workforce.v1.DiscardDraftResponse": Record<string, never>;
+        /** @description A part of an exception in which neither the plan nor the agent's state changed. */
+        "trunkline.workforce.v1.ExceptionPart": {
+            /**
+             * @description What the agent did.
+             * @enum {string}
+             */
+            actual: "ADHERENCE_STATE_UNSPECIFIED" | "ADHERENCE_STATE_OFF" | "ADHERENCE_STATE_ON_QUEUE" | "ADHERENCE_STATE_BREAK" | "ADHERENCE_STATE_TRAINING" | "ADHERENCE_STATE_NOT_READY";
+            /**
+             * Format: int64
+             * @description Unix time of the start.
+             */
+            fromMs: string;
+            /**
+             * @description What was planned.
+             * @enum {string}
+             */
+            planned: "ADHERENCE_STATE_UNSPECIFIED" | "ADHERENCE_STATE_OFF" | "ADHERENCE_STATE_ON_QUEUE" | "ADHERENCE_STATE_BREAK" | "ADHERENCE_STATE_TRAINING" | "ADHERENCE_STATE_NOT_READY";
+            /** @description The not-ready reason. */
+            reason: string;
+            /**
+             * Format: int64
+             * @description Unix time of the end.
+             */
+            toMs: string;
+        };
         /** @description The request of ExcuseExceptions. */
         "trunkline.workforce.v1.ExcuseExceptionsRequest": {
             /** @description The agents; at most 2,000. */
@@ -19468,10 +19518,12 @@ export interface components {
             shifts: components["schemas"]["trunkline.workforce.v1.Shift"][];
             /** @description The IANA time zone of days and weeks. */
             timeZone: string;
+            /** @description The agent's hours in each week of `shifts`. */
+            weeks: components["schemas"]["trunkline.workforce.v1.AgentWeek"][];
         };
         /** @description The answer of ListCoverCandidates. */
         "trunkline.workforce.v1.ListCoverCandidatesResponse": {
-            /** @description The agents, those with the fewest hours first. */
+            /** @description The agents: those to whom it adds the least overtime first, then those with the fewest hours. */
             agents: components["schemas"]["trunkline.workforce.v1.AgentWeek"][];
             /** @description The token for the next page; empty at the end. */
             nextPageToken: string;
@@ -19501,7 +19553,7 @@ export interface components {
         };
         /** @description The answer of ListSwapOptions. */
         "trunkline.workforce.v1.ListSwapOptionsResponse": {
-            /** @description At most 100, those of the same day first. */
+            /** @description At most 100, those of the same day first. Those that add overtime come last. */
             options: components["schemas"]["trunkline.workforce.v1.Colleague"][];
         };
         /** @description The request of OfferShifts. */
@@ -19685,7 +19737,7 @@ export interface components {
              * @description The rule.
              * @enum {string}
              */
-            rule: "ROSTER_RULE_UNSPECIFIED" | "ROSTER_RULE_OVERLAP" | "ROSTER_RULE_REST" | "ROSTER_RULE_DAY_HOURS" | "ROSTER_RULE_WEEK_HOURS" | "ROSTER_RULE_CONTRACT_HOURS" | "ROSTER_RULE_WORK_DAYS" | "ROSTER_RULE_DAYS_OFF" | "ROSTER_RULE_WEEKENDS" | "ROSTER_RULE_BREAKS" | "ROSTER_RULE_ABSENCE" | "ROSTER_RULE_CERTIFICATION" | "ROSTER_RULE_MEMBERSHIP" | "ROSTER_RULE_TEMPLATES" | "ROSTER_RULE_SKILLS";
+            rule: "ROSTER_RULE_UNSPECIFIED" | "ROSTER_RULE_OVERLAP" | "ROSTER_RULE_REST" | "ROSTER_RULE_DAY_HOURS" | "ROSTER_RULE_WEEK_HOURS" | "ROSTER_RULE_CONTRACT_HOURS" | "ROSTER_RULE_WORK_DAYS" | "ROSTER_RULE_DAYS_OFF" | "ROSTER_RULE_WEEKENDS" | "ROSTER_RULE_BREAKS" | "ROSTER_RULE_ABSENCE" | "ROSTER_RULE_CERTIFICATION" | "ROSTER_RULE_MEMBERSHIP" | "ROSTER_RULE_TEMPLATES" | "ROSTER_RULE_SKILLS" | "ROSTER_RULE_OVERTIME" | "ROSTER_RULE_BALANCE";
         };
         /** @description Asks what a scenario changes. */
         "trunkline.workforce.v1.RunWhatIfRequest": {
@@ -19745,6 +19797,11 @@ export interface components {
              * @enum {string}
              */
             kind: "SHIFT_REQUEST_KIND_UNSPECIFIED" | "SHIFT_REQUEST_KIND_LEAVE" | "SHIFT_REQUEST_KIND_SWAP" | "SHIFT_REQUEST_KIND_OFFER";
+            /**
+             * Format: int64
+             * @description The overtime that an open swap or offer would add. An agent's own list has only that agent's.
+             */
+            overtimeMs: string;
             /** @description The request, `abs_…` or `swp_…`. */
             requestId: string;
             /** @description For planners: the worst shortfall that the leave or the swap would cause or deepen. */
@@ -19774,10 +19831,10 @@ export interface components {
             /** @description The queues of these skills, `que_…`. */
             queueIds: string[];
             /**
-             * @description The rule that keeps most agents from covering it; unspecified when a further shift would break none.
+             * @description The rule that keeps most agents from covering it; unspecified when a further shift would break none and is no overtime.
              * @enum {string}
              */
-            rule: "ROSTER_RULE_UNSPECIFIED" | "ROSTER_RULE_OVERLAP" | "ROSTER_RULE_REST" | "ROSTER_RULE_DAY_HOURS" | "ROSTER_RULE_WEEK_HOURS" | "ROSTER_RULE_CONTRACT_HOURS" | "ROSTER_RULE_WORK_DAYS" | "ROSTER_RULE_DAYS_OFF" | "ROSTER_RULE_WEEKENDS" | "ROSTER_RULE_BREAKS" | "ROSTER_RULE_ABSENCE" | "ROSTER_RULE_CERTIFICATION" | "ROSTER_RULE_MEMBERSHIP" | "ROSTER_RULE_TEMPLATES" | "ROSTER_RULE_SKILLS";
+            rule: "ROSTER_RULE_UNSPECIFIED" | "ROSTER_RULE_OVERLAP" | "ROSTER_RULE_REST" | "ROSTER_RULE_DAY_HOURS" | "ROSTER_RULE_WEEK_HOURS" | "ROSTER_RULE_CONTRACT_HOURS" | "ROSTER_RULE_WORK_DAYS" | "ROSTER_RULE_DAYS_OFF" | "ROSTER_RULE_WEEKENDS" | "ROSTER_RULE_BREAKS" | "ROSTER_RULE_ABSENCE" | "ROSTER_RULE_CERTIFICATION" | "ROSTER_RULE_MEMBERSHIP" | "ROSTER_RULE_TEMPLATES" | "ROSTER_RULE_SKILLS" | "ROSTER_RULE_OVERTIME" | "ROSTER_RULE_BALANCE";
             /** @description The skills that are short, as in `SkillCover`: an agent with any of them helps. Empty when any agent with a skill does. */
             skillNames: string[];
             /**
@@ -19900,6 +19957,8 @@ export interface components {
              * @description The moves to try, at most 1,000,000,000; zero for a number that suits the staff group.
              */
             moveCount?: string;
+            /** @description Plan overtime, within the work rules, where the contracts' hours do not cover the need. */
+            overtimeAllowed?: boolean;
             /**
              * Format: uint64
              * @description The same inputs, seed and moves give the same roster.
