@@ -73,7 +73,7 @@ export function AgentForm({ of, close }: { of: Item; close: () => void }): React
           <More keys="team_company pay weekly_hours work_rules">
             <ReferenceField k="team_company" to="company" none="–" />
             {rules.length > 0 && <SelectField k="pay" options={[['', '–'], ...rules]} />}
-            <SpanField k="weekly_hours" unit="hours" />
+            <SpanField k="weekly_hours" unit="hours" hint={t('roster.weeklyHint')} />
             {workRules.length > 1 && <SelectField k="work_rules" options={[['', '–'], ...workRules]} />}
           </More>
         </Editable>

@@ -5,7 +5,17 @@ import type { ReactNode } from 'react';
 import { SettingsLink } from '../../../app/routes/SettingsLink';
 import { useText } from '../../../i18n/text';
 import { partsOf, textOf, textsOf, type Json } from '../changes/edits';
-import { CountField, PercentField, SpanField, TextField, TextsField, TickField, type Option } from '../fields/Fields';
+import { useWords } from '../changes/words';
+import {
+  CountField,
+  PercentField,
+  SelectField,
+  SpanField,
+  TextField,
+  TextsField,
+  TickField,
+  type Option,
+} from '../fields/Fields';
 import { ChipsField, More, OwnProblems, Rows, Section } from '../fields/Groups';
 import { newId } from '../fields/ids';
 import { Part, useBound } from '../fields/scope';
@@ -13,6 +23,7 @@ import { msOfSpan, spanOf } from '../fields/spans';
 import { GERMAN_LAW, useWorkRuleOptions } from '../fields/workRules';
 
 const MINUTE_MS = 60_000;
+const BALANCE_PERIODS = ['month', 'quarter', 'half_year', 'year'];
 
 export function RosterFields(): ReactNode {
   const t = useText();
@@ -102,6 +113,8 @@ function Templates({ groups }: { groups: Option[] }): ReactNode {
 function WorkRules(): ReactNode {
   const t = useText();
   const names = useWorkRuleOptions()(useBound('work_rules').value);
+  const { option } = useWords();
+  const periods = BALANCE_PERIODS.map((it): Option => [it, option(it)]);
   return (
     <Rows
       k="work_rules"
@@ -122,6 +135,10 @@ function WorkRules(): ReactNode {
           <CountField k="weekends_max" />
           <SpanField k="break_min" unit="minutes" />
           <SpanField k="without_break_max" unit="hours" />
+          <p className="whole small quiet">{t('roster.overtimeNote')}</p>
+          <SpanField k="overtime_max" unit="hours" hint={t('roster.overtimeHint')} />
+          <SelectField k="balance_period" options={[['', t('roster.noBalance')], ...periods]} />
+          <SpanField k="balance_max" unit="hours" hint={t('roster.balanceHint')} />
           <Rows k="breaks" add={t('roster.addBreak')} blank={{ above: '6h', length: '30m' }}>
             {() => (
               <>
