@@ -10,11 +10,14 @@ type Schemas = components['schemas'];
 export type Roster = Schemas['trunkline.workforce.v1.GetWeekRosterResponse'];
 export type Shift = Schemas['trunkline.workforce.v1.Shift'];
 export type Activity = Schemas['trunkline.workforce.v1.PlannedActivity'];
+/** `balanceMs` is absent when the agent's work rules keep no balance. */
+export type AgentWeek = Omit<Schemas['trunkline.workforce.v1.AgentWeek'], 'balanceMs'> & { balanceMs?: string };
 export type Shortfall = Schemas['trunkline.workforce.v1.Shortfall'];
 export type SkillCover = Schemas['trunkline.workforce.v1.SkillCover'];
 export type ShiftRequest = Schemas['trunkline.workforce.v1.ShiftRequest'];
 export type Adherence = Schemas['trunkline.workforce.v1.AgentAdherence'];
 export type AdherenceException = Schemas['trunkline.workforce.v1.AdherenceException'];
+export type ExceptionPart = Schemas['trunkline.workforce.v1.ExceptionPart'];
 export type ExcuseReason = NonNullable<Schemas['trunkline.workforce.v1.ExcuseExceptionsRequest']['reason']>;
 
 /** A staff group and the Monday of a week, as the paths name them. */
@@ -107,8 +110,8 @@ export const publishRoster = (path: Week, author: string) =>
 
 export const discardDraft = (path: Week) => body(api.DELETE(`${WEEK}/draft`, { params: { path } }));
 
-export const startSolver = (path: Week, seedNumber: string) =>
-  body(api.POST(`${WEEK}/solver`, { params: { path }, body: { seedNumber } }));
+export const startSolver = (path: Week, seedNumber: string, overtimeAllowed: boolean) =>
+  body(api.POST(`${WEEK}/solver`, { params: { path }, body: { seedNumber, overtimeAllowed } }));
 
 export const stopSolver = (path: Week) => body(api.DELETE(`${WEEK}/solver`, { params: { path } }));
 

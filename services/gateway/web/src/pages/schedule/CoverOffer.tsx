@@ -2,11 +2,11 @@ import { useMutation, useQuery } from '@tanstack/react-query';
 import { useState, type ReactNode } from 'react';
 
 import { useNames } from '../../api/names';
-import { candidatesQuery, offerShifts, useRosterChange, type Shortfall } from '../../api/rosters';
+import { candidatesQuery, offerShifts, useRosterChange, type AgentWeek, type Shortfall } from '../../api/rosters';
 import { useFormats, useText } from '../../i18n/text';
 import { Late } from '../../parts/Late';
 import { Failed } from '../../parts/Why';
-import { HOUR_MS, useRosterFormats } from './figures';
+import { HOUR_MS, useHoursText, useRosterFormats } from './figures';
 import { useShortfallText } from './shortfallText';
 
 /** A longer shortfall needs whole shifts, which the planner adds to the draft. */
@@ -18,7 +18,8 @@ export function CoverOffer({ group, of }: { group: string; of: Shortfall }): Rea
   const t = useText();
   const name = useNames();
   const { weekday } = useFormats();
-  const { span, hours } = useRosterFormats();
+  const { span } = useRosterFormats();
+  const text = useHoursText();
   const { skills } = useShortfallText();
   const change = useRosterChange();
   const period = { fromMs: of.fromMs, toMs: String(Math.min(Number(of.toMs), Number(of.fromMs) + LENGTH_MS_MAX)) };
@@ -37,21 +38,22 @@ export function CoverOffer({ group, of }: { group: string; of: Shortfall }): Rea
       <Late of={read} />
       {agents && <p className="quiet small">{t(agents.length > 0 ? 'roster.candidates' : 'roster.noCandidates')}</p>}
       <ul className="lines">
-        {agents?.map(({ agentId, workMs, contractMs }) => (
-          <li key={agentId} className="spread">
-            <label>
-              <input
-                type="checkbox"
-                checked={chosen.includes(agentId)}
-                onChange={(event) =>
-                  setPicked(event.target.checked ? [...chosen, agentId] : chosen.filter((it) => it !== agentId))
-                }
-              />{' '}
-              {name(agentId)}
-            </label>
-            <span className="quiet">
-              {t('roster.hours', { work: hours(workMs), contract: contractMs === '0' ? 'none' : hours(contractMs) })}
-            </span>
+        {agents?.map((agent) => (
+          <li key={agent.agentId}>
+            <div className="spread">
+              <label>
+                <input
+                  type="checkbox"
+                  checked={chosen.includes(agent.agentId)}
+                  onChange={({ target }) =>
+                    setPicked(target.checked ? [...chosen, agent.agentId] : chosen.filter((it) => it !== agent.agentId))
+                  }
+                />{' '}
+                {name(agent.agentId)}
+              </label>
+              <span className="quiet">{text.work(agent)}</span>
+            </div>
+            <CandidateHours of={agent} />
           </li>
         ))}
       </ul>
@@ -62,5 +64,17 @@ export function CoverOffer({ group, of }: { group: string; of: Shortfall }): Rea
       )}
       <Failed of={offer} />
     </section>
+  );
+}
+
+function CandidateHours({ of }: { of: AgentWeek }): ReactNode {
+  const t = useText();
+  const text = useHoursText();
+  const [added, balance] = [text.added(of.addedOvertimeMs), text.balance(of)];
+  if (!added && !balance) return null;
+  return (
+    <p className="small">
+      {added} {balance && <span className="quiet">{t('roster.balanceNow', { balance })}</span>}
+    </p>
   );
 }

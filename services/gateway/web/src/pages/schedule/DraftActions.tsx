@@ -19,7 +19,7 @@ import { staffGroupsQuery } from '../../api/reports/forecast';
 import { ServerText, useFormats, useText } from '../../i18n/text';
 import { Action } from '../../parts/Action';
 import { Failed } from '../../parts/Why';
-import { wordOf } from './figures';
+import { useHoursText, wordOf } from './figures';
 import { LeaveFields } from './LeaveFields';
 
 const VIOLATION_COUNT = 10;
@@ -32,6 +32,7 @@ export function DraftActions({ week, roster }: { week: Week; roster: Roster }): 
   const change = useRosterChange();
   const run = useMutation({ mutationFn: (act: () => Promise<unknown>) => act() });
   const { solver, violations } = roster;
+  const overtime = useHoursText().total(roster.agents);
   const upload = async (fields: FormData) =>
     importRoster(week, base64(new Uint8Array(await (fields.get('file') as File).arrayBuffer())));
   const group = useQuery(staffGroupsQuery).data?.staffGroups.find((it) => it.staffGroupId === week.staff_group_id);
@@ -54,8 +55,15 @@ export function DraftActions({ week, roster }: { week: Week; roster: Roster }): 
             title={t('roster.solve')}
             effect={t('roster.solveEffect')}
             signed={false}
-            act={(_, fields) => change(startSolver(week, String(fields.get('seed'))))}
+            act={(_, fields) => change(startSolver(week, String(fields.get('seed')), fields.has('overtime')))}
           >
+            <div>
+              <label className="choice">
+                <input name="overtime" type="checkbox" />
+                {t('roster.allowOvertime')}
+              </label>
+              <p className="quiet small">{t('roster.allowOvertimeNote')}</p>
+            </div>
             <label>
               {t('roster.seed')}
               <input
@@ -117,7 +125,9 @@ export function DraftActions({ week, roster }: { week: Week; roster: Roster }): 
                 effect={t('roster.publishEffect')}
                 reasoned={false}
                 act={({ author }) => change(publishRoster(week, author))}
-              />
+              >
+                {overtime && <p>{overtime}</p>}
+              </Action>
             </>
           )}
         </div>

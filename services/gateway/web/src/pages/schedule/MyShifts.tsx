@@ -25,10 +25,11 @@ import { Figures } from '../../parts/Figures';
 import { Late } from '../../parts/Late';
 import { Failed } from '../../parts/Why';
 import { adherenceOf, conformanceOf, useRosterFormats, wordOf } from './figures';
+import { OwnWeeks } from './hours/OwnWeeks';
 import { LeaveFields } from './LeaveFields';
 import { RequestText } from './Requests';
 
-/** An agent's next shifts and breaks, its adherence, leave and swaps. */
+/** An agent's next shifts and breaks, its hours, adherence, leave and swaps. */
 export function MyShifts(): ReactNode {
   const { agentId } = useSession();
   return agentId ? <AgentShifts agent={agentId} /> : <Missing />;
@@ -112,6 +113,7 @@ function AgentShifts({ agent }: { agent: string }): ReactNode {
               <OwnRequest key={it.requestId} agent={agent} of={it} />
             ))}
           </ul>
+          {read.data && <OwnWeeks weeks={read.data.weeks} />}
           {read.data && <Feed agent={agent} issued={read.data.feedIssued} />}
         </section>
       </div>
@@ -146,6 +148,7 @@ function SwapOptions({ shift }: { shift: Shift }): ReactNode {
 
 function OwnRequest({ agent, of }: { agent: string; of: ShiftRequest }): ReactNode {
   const t = useText();
+  const { hours } = useRosterFormats();
   const change = useRosterChange();
   const answer = useMutation({
     mutationFn: (accepted: boolean) => change(answerRequest(agent, of.requestId, accepted)),
@@ -155,6 +158,11 @@ function OwnRequest({ agent, of }: { agent: string; of: ShiftRequest }): ReactNo
   return (
     <li>
       <RequestText of={of} />
+      {of.overtimeMs !== '0' && (
+        <p className="small">
+          {t('roster.ownOvertime', { kind: wordOf(of.kind, 'SHIFT_REQUEST_KIND'), hours: hours(of.overtimeMs) })}
+        </p>
+      )}
       <div className="acts">
         <span className="quiet small">{t('roster.status', { status })}</span>
         {asked && status === 'requested' && (

@@ -5,7 +5,7 @@ import { decideRequest, requestsQuery, useRosterChange, type ShiftRequest, type 
 import { useFormats, useText } from '../../i18n/text';
 import { Late } from '../../parts/Late';
 import { Failed } from '../../parts/Why';
-import { useRosterFormats, wordOf } from './figures';
+import { useHoursText, useRosterFormats, wordOf } from './figures';
 import { useShortfallText } from './shortfallText';
 
 /** The open requests of a staff group, each with what it would do. */
@@ -14,6 +14,7 @@ export function Requests({ group }: { group: string }): ReactNode {
   const { weekday } = useFormats();
   const { span } = useRosterFormats();
   const text = useShortfallText();
+  const { added } = useHoursText();
   const change = useRosterChange();
   const read = useQuery(requestsQuery(group));
   const decide = useMutation({
@@ -31,7 +32,7 @@ export function Requests({ group }: { group: string }): ReactNode {
       it.shortfall && shortfall(it.shortfall),
       waiting && t('roster.waitsFor', { name: it.colleague?.name ?? it.agentName }),
     ];
-    return sentences.filter(Boolean).join(' ') || t('roster.breaksNothing');
+    return `${added(it.overtimeMs)} ${sentences.filter(Boolean).join(' ') || t('roster.breaksNothing')}`.trim();
   };
   return (
     <section>

@@ -2,18 +2,19 @@ import type { ReactNode } from 'react';
 
 import type { Roster, Shortfall, Shortfalls } from '../../api/rosters';
 import { ServerText, useFormats, useText } from '../../i18n/text';
-import { dayAt, wordOf } from './figures';
+import { dayAt, useHoursText, wordOf } from './figures';
 import { useShortfallText } from './shortfallText';
 import { skillsOf } from './skills/skills';
 
 /** More would push the chart off a laptop's screen. */
 const UNFOLDED_COUNT = 3;
 
-/** The page's heading: the worst shortfall and its cause. A group with several skills also gets the other shortfalls. */
+/** The page's heading: the worst shortfall, its cause, and the overtime. With several skills it has the other shortfalls too. */
 export function Verdict({ roster, of }: { roster: Roster; of: Shortfalls }): ReactNode {
   const t = useText();
   const { time, weekdayName } = useFormats();
   const text = useShortfallText();
+  const overtime = useHoursText().total(roster.agents);
   const bySkill = skillsOf(roster).length > 0;
   const [worst, ...others] = roster.shifts.length > 0 ? of.shortfalls : [];
   const heading = () => {
@@ -32,10 +33,12 @@ export function Verdict({ roster, of }: { roster: Roster; of: Shortfalls }): Rea
       <h1>{heading()}</h1>
       {worst && (
         <p className="lead">
-          {bySkill && text.unstaffedPart(worst)} {t('roster.binding', { rule: wordOf(worst.rule, 'ROSTER_RULE') })}
+          {bySkill && text.unstaffedPart(worst)} {t('roster.binding', { rule: wordOf(worst.rule, 'ROSTER_RULE') })}{' '}
+          {worst.rule === 'ROSTER_RULE_CONTRACT_HOURS' && t('roster.overtimeAdvice')}
         </p>
       )}
       {bySkill && others.length > 0 && <Others of={others} unlistedCount={of.shortfallCount - of.shortfalls.length} />}
+      {overtime && <p className="lead">{overtime}</p>}
       {roster.needProblem && (
         <p className="lead quiet">
           {t('roster.noNeed')} <ServerText of={roster.needProblem} />

@@ -8,8 +8,9 @@ import { changeShifts, useRosterChange, type Roster, type Shift, type Week } fro
 import { matcher, compareNames } from '../../format/text';
 import { useFormats, useText } from '../../i18n/text';
 import { Failed } from '../../parts/Why';
+import { HoursCells, HoursHeadings } from './hours/HoursColumns';
 import { AgentSkills } from './skills/AgentSkills';
-import { dayAt, DAYS, groupShifts, midnight, useRosterFormats } from './figures';
+import { dayAt, DAYS, groupShifts, midnight, onLeave, useRosterFormats } from './figures';
 import { clockText, readShift, SPANS, spansText } from './typedShift';
 
 const ROW_COUNT = 100;
@@ -25,7 +26,7 @@ export function WeekGrid({ week, roster }: { week: Week; roster: Roster }): Reac
   const t = useText();
   const name = useNames();
   const { shortDay, weekday } = useFormats();
-  const { span, hours } = useRosterFormats();
+  const { span } = useRosterFormats();
   const [cell, setCell] = useState<Cell>();
   const [sought, setSought] = useState('');
   const shifts = groupShifts(roster.shifts, (it) => `${it.agentId} ${dayAt(roster, it.fromMs)}`);
@@ -33,14 +34,9 @@ export function WeekGrid({ week, roster }: { week: Week; roster: Roster }): Reac
   const agents = roster.agents
     .filter((it) => matcher(sought)(name(it.agentId)))
     .toSorted((one, other) => compareNames(name(one.agentId), name(other.agentId)));
-  const onLeave = (agentId: string, ms: number) =>
-    roster.leave.some((it) => it.agentId === agentId && Number(it.fromMs) <= ms && ms < Number(it.toMs));
+  const leave = t('roster.kind', { kind: 'leave' });
   const button = (agentId: string, day: number, shift: Shift | undefined) => {
-    const text = shift
-      ? span(shift)
-      : onLeave(agentId, midnight(roster, day))
-        ? t('roster.kind', { kind: 'leave' })
-        : '+';
+    const text = shift ? span(shift) : onLeave(roster, agentId, day) ? leave : '+';
     return (
       <button
         key={shift ? `${shift.fromMs} ${shift.toMs}` : ''}
@@ -82,27 +78,22 @@ export function WeekGrid({ week, roster }: { week: Week; roster: Roster }): Reac
                   {shortDay(midnight(roster, day))}
                 </th>
               ))}
-              <th scope="col">{t('roster.work')}</th>
+              <HoursHeadings among={roster.agents} />
             </tr>
           </thead>
           <tbody>
-            {agents.slice(0, ROW_COUNT).map(({ agentId, workMs, contractMs }) => (
-              <tr key={agentId}>
+            {agents.slice(0, ROW_COUNT).map((agent) => (
+              <tr key={agent.agentId}>
                 <th scope="row">
-                  {name(agentId)}
-                  <AgentSkills roster={roster} agentId={agentId} />
+                  {name(agent.agentId)}
+                  <AgentSkills roster={roster} agentId={agent.agentId} />
                 </th>
                 {DAYS.map((day) => (
                   <td key={day}>
-                    {(shifts.get(`${agentId} ${day}`) ?? [undefined]).map((it) => button(agentId, day, it))}
+                    {(shifts.get(`${agent.agentId} ${day}`) ?? [undefined]).map((it) => button(agent.agentId, day, it))}
                   </td>
                 ))}
-                <td>
-                  {t('roster.hours', {
-                    work: hours(workMs),
-                    contract: contractMs === '0' ? 'none' : hours(contractMs),
-                  })}
-                </td>
+                <HoursCells of={agent} among={roster.agents} />
               </tr>
             ))}
           </tbody>

@@ -1,8 +1,8 @@
 /** What the pages about rosters derive from the server's figures. */
 
-import type { Adherence, AdherenceException, Roster, Shift } from '../../api/rosters';
+import type { Adherence, AdherenceException, AgentWeek, Roster, Shift } from '../../api/rosters';
 import { QUARTER_MS } from '../../format/time';
-import { useFormats } from '../../i18n/text';
+import { useFormats, useText } from '../../i18n/text';
 
 export const DAYS = [0, 1, 2, 3, 4, 5, 6];
 export const HOUR_MS = 3_600_000;
@@ -12,6 +12,12 @@ export const midnight = (roster: Roster, day: number): number => Number(roster.m
 /** The day of the week that holds an instant; -1 outside the week. */
 export const dayAt = (roster: Roster, ms: number | string): number =>
   DAYS.findIndex((day) => midnight(roster, day) <= Number(ms) && Number(ms) < midnight(roster, day + 1));
+
+export const onLeave = (roster: Roster, agentId: string, day: number): boolean =>
+  roster.leave.some(
+    (it) =>
+      it.agentId === agentId && Number(it.fromMs) <= midnight(roster, day) && midnight(roster, day) < Number(it.toMs),
+  );
 
 /** A day's part of a list by quarter-hours. A day with a clock change has 92 or 100. */
 export function quartersOf(roster: Roster, counts: number[], day: number): number[] {
@@ -48,5 +54,28 @@ export function useRosterFormats() {
     span: (it: Pick<Shift, 'fromMs' | 'toMs'>) => `${time(it.fromMs)}–${time(it.toMs)}`,
     share: (value: number | undefined) => (value === undefined ? '–' : percent(value)),
     hours: (ms: number | string) => number(Math.round((Number(ms) / HOUR_MS) * 100) / 100),
+  };
+}
+
+/** The words for an agent's hours in a week. Each is empty when there is nothing to say. */
+export function useHoursText() {
+  const t = useText();
+  const { hours } = useRosterFormats();
+  const amount = (ms: number | string) => t('roster.hours', { work: hours(ms), contract: 'none' });
+  const signed = (ms: string) => (Number(ms) > 0 ? '+' : Number(ms) < 0 ? '−' : '') + amount(Math.abs(Number(ms)));
+  return {
+    work: ({ workMs, contractMs }: AgentWeek) =>
+      t('roster.hours', { work: hours(workMs), contract: contractMs === '0' ? 'none' : hours(contractMs) }),
+    leave: ({ leaveMs }: AgentWeek) => (leaveMs === '0' ? '' : t('roster.leaveHours', { hours: hours(leaveMs) })),
+    overtime: ({ overtimeMs }: AgentWeek) => (overtimeMs === '0' ? '' : amount(overtimeMs)),
+    balance: ({ balanceMs }: AgentWeek) => (balanceMs === undefined ? '' : signed(balanceMs)),
+    /** The overtime that a shift or a swap would add. */
+    added: (ms: string) => (ms === '0' ? '' : t('roster.addsOvertime', { hours: hours(ms) })),
+    /** The overtime of all agents. */
+    total: (agents: AgentWeek[]) => {
+      const overtime = agents.map((it) => Number(it.overtimeMs)).filter((ms) => ms > 0);
+      const sum = overtime.reduce((total, ms) => total + ms, 0);
+      return sum === 0 ? '' : t('roster.overtimeTotal', { hours: hours(sum), count: overtime.length });
+    },
   };
 }
