@@ -1,5 +1,5 @@
 import { useQuery } from '@tanstack/react-query';
-import type { ReactNode } from 'react';
+import { useState, type ReactNode } from 'react';
 
 import { useNames } from '../../api/names';
 import { adherenceQuery, excuse, useRosterChange, type AdherenceException, type ExcuseReason } from '../../api/rosters';
@@ -8,6 +8,8 @@ import { Action } from '../../parts/Action';
 import { Figures } from '../../parts/Figures';
 import { Late } from '../../parts/Late';
 import { LiveAge } from '../../parts/LiveAge';
+import { ExceptionParts } from './adherence/ExceptionParts';
+import { lastPart, useExceptionText } from './adherence/exceptionText';
 import { adherenceOf, ongoing, useRosterFormats, wordOf } from './figures';
 
 const SHOWN_COUNT = 5;
@@ -21,6 +23,7 @@ export function AdherenceNow({ group }: { group: string }): ReactNode {
   const name = useNames();
   const { time, shortPercent } = useFormats();
   const { share } = useRosterFormats();
+  const text = useExceptionText();
   const read = useQuery(adherenceQuery({ staffGroupId: group }));
   const agents = read.data?.agents ?? [];
   const out = agents
@@ -62,13 +65,14 @@ export function AdherenceNow({ group }: { group: string }): ReactNode {
               </span>
             </div>
             <p className="quiet small">
-              {t('roster.offPlan', {
-                since: time(exception.fromMs),
-                reason: exception.reason,
-                actual: wordOf(exception.actual, 'ADHERENCE_STATE'),
-                planned: wordOf(exception.planned, 'ADHERENCE_STATE'),
-              })}
+              {t('roster.offPlan', { state: text.state(lastPart(exception)), since: time(lastPart(exception).fromMs) })}
             </p>
+            {exception.parts.length > 1 && (
+              <details className="small">
+                <summary>{text.title(exception)}</summary>
+                <ExceptionParts of={exception} />
+              </details>
+            )}
             <Excuse agent={agent} of={[exception]} />
           </li>
         ))}
@@ -84,7 +88,6 @@ export function AdherenceNow({ group }: { group: string }): ReactNode {
 export function Excuse({ agent, of }: { agent: string; of: AdherenceException[] }): ReactNode {
   const t = useText();
   const name = useNames();
-  const { span } = useRosterFormats();
   const change = useRosterChange();
   const act = ({ author }: { author: string }, fields: FormData) => {
     const it = of.find(({ fromMs }) => fromMs === fields.get('exception'));
@@ -101,16 +104,7 @@ export function Excuse({ agent, of }: { agent: string; of: AdherenceException[] 
   };
   return (
     <Action title={t('roster.excuse')} about={name(agent)} effect={t('roster.excuseEffect')} reasoned={false} act={act}>
-      <label>
-        {t('roster.exception')}
-        <select name="exception">
-          {of.toReversed().map((it) => (
-            <option key={it.fromMs} value={it.fromMs}>
-              {span(it)}
-            </option>
-          ))}
-        </select>
-      </label>
+      <ExceptionChoice of={of} />
       {of.some((it) => it.ongoing) && (
         <label>
           {t('roster.longer')}
@@ -134,5 +128,28 @@ export function Excuse({ agent, of }: { agent: string; of: AdherenceException[] 
         </select>
       </label>
     </Action>
+  );
+}
+
+/** The exceptions, the latest first, and the parts of the chosen one. */
+function ExceptionChoice({ of }: { of: AdherenceException[] }): ReactNode {
+  const t = useText();
+  const { title } = useExceptionText();
+  const [fromMs, setFromMs] = useState(of.at(-1)?.fromMs);
+  const chosen = of.find((it) => it.fromMs === fromMs) ?? of.at(-1);
+  return (
+    <>
+      <label>
+        {t('roster.exception')}
+        <select name="exception" value={chosen?.fromMs} onChange={({ target }) => setFromMs(target.value)}>
+          {of.toReversed().map((it) => (
+            <option key={it.fromMs} value={it.fromMs}>
+              {title(it)}
+            </option>
+          ))}
+        </select>
+      </label>
+      {chosen && <ExceptionParts of={chosen} />}
+    </>
   );
 }

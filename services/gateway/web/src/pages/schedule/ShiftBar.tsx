@@ -2,6 +2,7 @@ import type { ReactNode } from 'react';
 
 import type { AdherenceException, Shift } from '../../api/rosters';
 import { useText } from '../../i18n/text';
+import { useExceptionText } from './adherence/exceptionText';
 import { useRosterFormats, wordOf } from './figures';
 
 interface Props {
@@ -23,6 +24,7 @@ const xOf = (ms: number, from: number, to: number) => Math.min(1, Math.max(0, (m
 export function ShiftBar({ shifts, from, to, judged }: Props): ReactNode {
   const t = useText();
   const { span } = useRosterFormats();
+  const { title, line } = useExceptionText();
   // A night shift reaches into another day. That part is cut off, or it would cover the neighbouring columns.
   const place = (begins: number | string, ends: number | string) => {
     const [x, end] = [begins, ends].map((ms) => xOf(Number(ms), from, to)) as [number, number];
@@ -42,7 +44,7 @@ export function ShiftBar({ shifts, from, to, judged }: Props): ReactNode {
       viewBox={`0 0 ${WIDTH} 22`}
       preserveAspectRatio="none"
       role="img"
-      aria-label={[...shifts.map(span), ...words].join(', ')}
+      aria-label={[...shifts.map(span), ...words, ...(judged?.exceptions.map(title) ?? [])].join(', ')}
     >
       {shifts.map((it) => (
         <g key={it.fromMs}>
@@ -65,7 +67,7 @@ export function ShiftBar({ shifts, from, to, judged }: Props): ReactNode {
           height={7}
           {...place(it.fromMs, it.toMs)}
         >
-          <title>{span(it)}</title>
+          <title>{[title(it), ...(it.parts.length > 1 ? it.parts.map(line) : [])].join('\n')}</title>
         </rect>
       ))}
     </svg>
