@@ -2,7 +2,7 @@ import { useQuery } from '@tanstack/react-query';
 import { useState, type ReactNode } from 'react';
 
 import { useNames } from '../../api/names';
-import { adherenceQuery, type Roster, type Week } from '../../api/rosters';
+import { adherenceQuery, type Roster, type Shift, type Week } from '../../api/rosters';
 import { useFormats, useText } from '../../i18n/text';
 import { Late } from '../../parts/Late';
 import { Excuse } from './AdherenceNow';
@@ -15,6 +15,7 @@ import {
   HOUR_MS,
   midnight,
   ongoing,
+  onLeave,
   useRosterFormats,
 } from './figures';
 import { ShiftBar } from './ShiftBar';
@@ -26,7 +27,7 @@ export function DayShifts(props: { week: Week; roster: Roster; day: number; now:
   const { roster, day, now } = props;
   const t = useText();
   const name = useNames();
-  const { time, weekday } = useFormats();
+  const { time, weekday, weekdayName } = useFormats();
   const { span, share } = useRosterFormats();
   const [count, setCount] = useState(ROW_COUNT);
   const [begins, ends] = [midnight(roster, day), midnight(roster, day + 1)];
@@ -49,6 +50,8 @@ export function DayShifts(props: { week: Week; roster: Roster; day: number; now:
   const from = hourOf(Math.max(begins, Math.min(...shifts.map((it) => Number(it.fromMs)))), Math.floor);
   const to = hourOf(Math.min(ends, Math.max(...shifts.map((it) => Number(it.toMs)))), Math.ceil);
   const ticks = Array.from({ length: Math.ceil((to - from) / HOUR_MS / 3) }, (_, nth) => from + nth * 3 * HOUR_MS);
+  // Monday is day 0 here and weekday 1, so `day` is the weekday before.
+  const label = (it: Shift) => (Number(it.fromMs) < begins ? `${weekdayName(day, 'short')} ${span(it)}` : span(it));
   return (
     <section>
       <div className="heading">
@@ -94,7 +97,10 @@ export function DayShifts(props: { week: Week; roster: Roster; day: number; now:
                   {name(agent)}
                   <AgentSkills roster={roster} agentId={agent} />
                 </th>
-                <td>{own.map(span).join(', ')}</td>
+                <td>
+                  {own.map(label).join(', ')}{' '}
+                  {onLeave(roster, agent, day) && <span className="cell-note quiet">{t('roster.onLeave')}</span>}
+                </td>
                 <td className="time-line">
                   <ShiftBar
                     {...{ from, to }}

@@ -91,6 +91,9 @@ export function WeekGrid({ week, roster }: { week: Week; roster: Roster }): Reac
                 {DAYS.map((day) => (
                   <td key={day}>
                     {(shifts.get(`${agent.agentId} ${day}`) ?? [undefined]).map((it) => button(agent.agentId, day, it))}
+                    {shifts.has(`${agent.agentId} ${day}`) && onLeave(roster, agent.agentId, day) && (
+                      <span className="cell-note quiet">{leave}</span>
+                    )}
                   </td>
                 ))}
                 <HoursCells of={agent} among={roster.agents} />
