@@ -1,1 +1,0 @@
-export{t as DisputeThis}from"./DisputeThis-vx4j_Typ.js";

@@ -1,1 +1,0 @@
-export{t as EarlierThread}from"./EarlierThread-C1r4-xcU.js";

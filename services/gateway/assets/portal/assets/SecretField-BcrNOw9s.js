@@ -1,1 +1,0 @@
-export{t as SecretField}from"./SecretField-PIV9Pv1K.js";
