@@ -2,6 +2,7 @@
 
 mod adherence;
 mod requests;
+mod sheets;
 mod solver;
 #[cfg(test)]
 mod tests;

@@ -2,26 +2,22 @@
 
 use futures::stream::{Iter, iter};
 use tonic::{Request, Response, Status};
-use trunkline_exports::{Format, Translation};
+
 use trunkline_model::facts::workforce::{RequestStatus, WorkforceFact};
 use trunkline_model::vocabulary::{AgentId, QueueId, StaffGroupId, SwapId};
 use trunkline_proto::convert::workforce::{read_shifts, shifts};
 use trunkline_runtime::paging::{PageSizes, Pager};
-use trunkline_tables::text::{Text, encoding};
+
 use trunkline_workforce_api::v1 as wire;
 use trunkline_workforce_api::v1::roster_service_server::RosterService;
-use trunkline_workforce_rules::roster::sheet::{self, SheetRow, SheetWording};
+use trunkline_workforce_rules::roster::sheet::{self, Imported};
 use trunkline_workforce_rules::roster::{Candidate, Need, Planner, Rejection, Week};
 
-use super::{RosterApi, instant, views};
+use super::{RosterApi, instant, sheets, views};
 use crate::api::{Answer, blocking, id, invalid, optional_id};
 
 const SHORTFALL_COUNT_MAX: usize = 10;
 const OFFER_COUNT_MAX: usize = 200;
-/// The rows in which the headings are sought.
-const TITLE_ROW_COUNT_MAX: usize = 20;
-/// The most rows that are read, with those of days off.
-const ROW_COUNT_MAX: usize = 20_000;
 
 #[tonic::async_trait]
 impl RosterService for RosterApi {
@@ -65,16 +61,18 @@ impl RosterService for RosterApi {
     ) -> Answer<wire::ImportRosterResponse> {
         let wire::ImportRosterRequest { staff_group_id, week, content, author } = request.into_inner();
         let week = self.editable(&staff_group_id, &week)?;
-        let imported = week.clone();
-        let rows = blocking(move || Ok(rows(&content))).await?;
-        let shifts = self
-            .read(move |planner| sheet::read(planner, &imported, &rows.map_err(Rejection::Malformed)?))
+        let (sought, imported) = (week.clone(), week.clone());
+        let tables = blocking(move || Ok(sheets::tables(&sought, &content))).await?;
+        let Imported { read, kept } = self
+            .read(move |planner| {
+                sheet::read(planner, &imported, &tables.map_err(Rejection::Malformed)?, sheets::dates)
+            })
             .await?;
-        let (staff_group_id, shift_count) = (week.staff_group_id.clone(), shifts.len() as u32);
+        let (staff_group_id, shift_count) = (week.staff_group_id.clone(), read.len() as u32);
         let fact = WorkforceFact::RosterDrafted {
             staff_group_id,
             week: week.monday.to_string(),
-            shifts,
+            shifts: [read, kept].concat(),
             seed_number: 0,
             move_count: 0,
             author,
@@ -92,7 +90,7 @@ impl RosterService for RosterApi {
     ) -> Answer<Self::DownloadRosterStream> {
         let week = self.week(&request.get_ref().staff_group_id, &request.get_ref().week)?;
         let file_name = format!("roster-{}-{}.csv", week.staff_group_id, week.monday);
-        let wording = wording(&request.get_ref().language)?;
+        let wording = sheets::wording(&request.get_ref().language)?;
         let content =
             self.read(move |planner| Ok(sheet::write(planner, &week, wording.as_ref()))).await?.into();
         let file = wire::DownloadRosterResponse {
@@ -259,75 +257,4 @@ fn week_view(
         move_count: drafted.map_or(0, |it| it.move_count),
         ..wire::GetWeekRosterResponse::default()
     })
-}
-
-fn wording(language: &str) -> Result<Option<SheetWording>, Status> {
-    let words =
-        Translation::requested(include_str!("translations.tsv"), language, Format::CsvSpreadsheet.as_str());
-    Ok(words.map_err(|it| invalid(it.reason(), it.to_string()))?.map(|words| SheetWording {
-        headings: sheet::COLUMNS.map(|it| words.heading(it).unwrap_or(it)),
-        name: words.heading("name").unwrap_or("name"),
-        yes: words.code("pinned", "yes").unwrap_or("yes"),
-        // A Russian spreadsheet does not split a line at commas.
-        separator: if language == "ru" { ';' } else { ',' },
-    }))
-}
-
-/// The rows of the first sheet and separator that give the headings. Text that is not Unicode is read as Windows-1252, or with
-/// Russian headings as Windows-1251: ids, dates and times are the same in every code page, and a misread name matches no agent.
-fn rows(bytes: &[u8]) -> Result<Vec<SheetRow>, String> {
-    if bytes.starts_with(&[0x1f, 0x8b]) {
-        return Err("this is a compressed file: unpack it".to_owned());
-    }
-    let read = |code_page| Text::sheets_of("", bytes, encoding(code_page));
-    let sheets = Text::sheets_of("", bytes, None).or_else(|_| {
-        read("windows-1252")
-            .map(|it| it.into_iter().chain(read("windows-1251").unwrap_or_default()).collect())
-    });
-    for text in sheets.map_err(|fault| fault.reason)? {
-        for separator in Text::SEPARATORS {
-            let heading = |(_, cells): SheetRow| cells.is_ok_and(|it| sheet::headings(&it).is_some());
-            if text.rows(separator).take(TITLE_ROW_COUNT_MAX).any(heading) {
-                let rows: Vec<SheetRow> = text.rows(separator).take(ROW_COUNT_MAX + 1).collect();
-                return if rows.len() > ROW_COUNT_MAX {
-                    Err(format!("the table has more than {ROW_COUNT_MAX} rows"))
-                } else {
-                    Ok(rows)
-                };
-            }
-        }
-    }
-    Ok(Vec::new())
-}
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-
-    #[test]
-    fn translated_headings_are_read_back_also_in_a_code_page() {
-        for language in trunkline_exports::LANGUAGES {
-            let line = wording(language).unwrap().unwrap().headings.join(";");
-            let saved = encoding("windows-1251").unwrap().encode(&line).0;
-            let cells = rows(&saved).unwrap().remove(0).1.unwrap();
-            assert_eq!(sheet::headings(&cells), Some(std::array::from_fn(Some)), "{language}");
-        }
-    }
-
-    #[test]
-    fn a_file_gives_the_same_cells_however_it_was_saved() {
-        let plain = "agent,date,start,end\nJörg,2027-03-22,08:00,12:00\n";
-        let saved = "Week 12;;;\r\n\r\nAgent;Date;Start;End\r\nJörg;2027-03-22;08:00;12:00\r\n";
-        let utf16: Vec<u8> = format!("\u{feff}{}", plain.replace(',', "\t"))
-            .encode_utf16()
-            .flat_map(u16::to_le_bytes)
-            .collect();
-        let latin: Vec<u8> = saved.chars().map(|it| it as u8).collect();
-        for bytes in [plain.into(), format!("\u{feff}{saved}").into_bytes(), utf16, latin] {
-            assert_eq!(
-                rows(&bytes).unwrap().pop().unwrap().1.unwrap(),
-                ["Jörg", "2027-03-22", "08:00", "12:00"]
-            );
-        }
-    }
 }

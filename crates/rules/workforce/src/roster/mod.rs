@@ -8,7 +8,7 @@
 //! | a planner's changes; leave and swaps | `planner.rs`; `requests.rs` |
 //! | cover and shortfalls by skill; the agents who could close one | `cover.rs`; `extra_shifts.rs` |
 //! | the solver's input and output; the cost of missing the need; where breaks go | `draft.rs`; `demand.rs`; `break_times.rs` |
-//! | spreadsheets; calendar feeds | `sheet.rs`; `calendar.rs` |
+//! | spreadsheets; calendar feeds | `sheet/`; `calendar.rs` |
 //! | adherence and conformance | `adherence.rs` |
 
 pub mod adherence;

@@ -12,6 +12,7 @@ mod skills;
 use std::collections::BTreeMap;
 use std::ops::RangeInclusive;
 
+use jiff::civil::Date;
 use trunkline_directory_rules::Directory;
 use trunkline_model::facts::workforce::{Shift, WorkforceFact};
 use trunkline_model::facts::{
@@ -127,7 +128,9 @@ impl Centre {
         };
         let rows = ["agent,date,start,end,breaks,training,pinned"].into_iter().chain(rows.split('|'));
         let rows: Vec<SheetRow> = (1..).zip(rows.map(row).map(Ok)).collect();
-        sheet::read(&self.planner(), week, &rows)
+        // The service has the reader of all imports, and the tests of other spellings.
+        let dates = |text: &str| [Date::strptime("%d.%m.%Y", text).ok().or(text.parse().ok()); 3];
+        sheet::read(&self.planner(), week, &[rows], dates).map(|it| it.read)
     }
 
     fn draft(&mut self, week: &Week, shifts: Vec<Shift>) {

@@ -135,12 +135,12 @@ fn a_sheet_finds_a_russian_name_in_either_spelling_and_prefers_the_exact_one() {
 }
 
 #[test]
-fn a_sheet_is_read_however_dates_and_times_are_written_and_refused_with_its_line() {
+fn a_sheet_is_read_however_times_are_written_and_refused_with_its_line() {
     let mut centre = Centre::new(germany());
     let week = centre.week();
     let plain = centre.shifts(&week, "agt_anna,2027-03-23,08:00,16:30,12:00-12:30,14:00-15:00,yes").unwrap();
     for row in [
-        "Anna,3/23/27,8:00 AM,4:30 PM,12:00 - 12:30,14:00–15:00,X",
+        "Anna,23,8:00 AM,4:30 PM,12:00 - 12:30,14:00–15:00,X",
         "anna,2027-03-23 00:00:00.000,8:00:00.000,16:30:00,12:00-12:30,14:00-15:00,TRUE|ben,23,,|ben,24,OFF,",
     ] {
         assert_eq!(centre.shifts(&week, row).unwrap(), plain, "{row}");

@@ -1,0 +1,89 @@
+//! Dates, times and days off, as people write them in a roster.
+
+use jiff::civil::Date;
+use trunkline_model::vocabulary::Timestamp;
+
+use crate::roster::Week;
+
+/// Reads a date as all imports do: with the day, the month or the year first.
+pub type DateReader = fn(&str) -> [Option<Date>; 3];
+
+/// The English, German and Russian names of the weekdays, each with its abbreviations.
+const WEEKDAYS: [&str; 7] = [
+    "monday mon montag mo понедельник пн",
+    "tuesday tue tues tu dienstag di вторник вт",
+    "wednesday wed we mittwoch mi среда ср",
+    "thursday thu thur thurs th donnerstag do четверг чт",
+    "friday fri freitag fr пятница пт",
+    "saturday sat samstag sa суббота сб",
+    "sunday sun su sonntag so воскресенье вс",
+];
+
+/// The weekday that a text names, from 0 for Monday, and its other words.
+pub(super) fn split_weekday(text: &str) -> (Option<i32>, String) {
+    let lower = text.to_lowercase();
+    for word in lower.split(|it: char| !it.is_alphanumeric()) {
+        if let Some(day) = WEEKDAYS.iter().position(|names| names.split(' ').any(|it| it == word)) {
+            let rest = lower.replacen(word, " ", 1);
+            return (Some(day as i32), rest.trim_matches(|it: char| !it.is_alphanumeric()).to_owned());
+        }
+    }
+    (None, text.to_owned())
+}
+
+/// The dates that a text can mean, by order. One without a year has the year that is nearest to the week.
+pub(super) fn readings(week: &Week, text: &str, dates: DateReader) -> [Option<Date>; 3] {
+    let numbers: Vec<&str> =
+        text.split(|it: char| !it.is_ascii_digit()).filter(|it| !it.is_empty()).collect();
+    let found = |read: &[Option<Date>; 3]| read.iter().any(Option::is_some);
+    // Words that the reader does not know may stand around the three numbers, as in `23.03.2027 г.`.
+    let bare = numbers.get(..3).map(|it| dates(&it.join("-")));
+    Some(dates(text)).filter(found).or(bare).unwrap_or_else(|| {
+        let years = [-1, 0, 1].map(|step| dates(&format!("{text} {}", week.monday.year() + step)));
+        let nearest =
+            |order: usize| years.iter().filter_map(|it| it[order]).min_by_key(|it| day_of(week, *it).abs());
+        [nearest(0), nearest(1), None]
+    })
+}
+
+/// The days from the week's Monday to a date.
+pub(super) fn day_of(week: &Week, date: Date) -> i32 {
+    (date - week.monday).get_days()
+}
+
+/// The week is known, so the order of day and month is never in doubt: only one reading is a day of it.
+pub(super) fn day(week: &Week, text: &str, dates: DateReader) -> Result<i32, String> {
+    let readings = readings(week, &split_weekday(text).1, dates);
+    let found = readings.into_iter().flatten().map(|it| day_of(week, it)).find(|it| (0..7).contains(it));
+    found.ok_or_else(|| format!("{} is not a date from {} to {}", quoted(text), week.monday, week.date(6)))
+}
+
+/// Minutes after midnight of `8:00`, `08:00:00` or `8:00 PM`.
+pub(super) fn minute(text: &str) -> Result<u16, String> {
+    let read = || {
+        let lower = text.to_lowercase();
+        let half = [("am", 0), ("pm", 12)].into_iter().find(|it| lower.ends_with(it.0));
+        let mut parts = lower.strip_suffix(half.map_or("", |it| it.0))?.trim_end().splitn(3, ':');
+        let (hour, minute): (u16, u16) = (parts.next()?.parse().ok()?, parts.next()?.parse().ok()?);
+        let whole = parts.next().is_none_or(|seconds| seconds.chars().all(|it| it == '0' || it == '.'));
+        let hour = match half {
+            Some((_, added)) => (1..=12).contains(&hour).then_some(hour % 12 + added)?,
+            None => hour,
+        };
+        (whole && minute < 60 && (hour, minute) <= (24, 0)).then(|| hour * 60 + minute)
+    };
+    read().ok_or_else(|| format!("{} is not a time: expected as 08:30", quoted(text)))
+}
+
+/// A time of a shift that starts at the minute `start` of a day. One before that is on the next day.
+pub(super) fn instant(week: &Week, day: i32, start: u16, minute: u16, ends: bool) -> Timestamp {
+    week.at(day, if minute < start || (ends && minute == start) { minute + 1_440 } else { minute })
+}
+
+pub(super) fn is_off(text: &str) -> bool {
+    ["", "-", "–", "—", "off", "frei", "выходной", "вых", "в"].contains(&text.to_lowercase().as_str())
+}
+
+pub(super) fn quoted(text: &str) -> String {
+    format!("`{}`", text.chars().take(60).collect::<String>())
+}

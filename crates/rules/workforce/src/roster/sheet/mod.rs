@@ -1,0 +1,248 @@
+//! A week as a spreadsheet, in local time: a list with a row for each shift, or a grid of agents by days (`grid.rs`).
+
+mod cells;
+mod grid;
+
+use std::collections::BTreeMap;
+
+use trunkline_model::csv::{Row, is_formula};
+use trunkline_model::facts::workforce::{PlannedActivity, PlannedKind, Shift};
+use trunkline_model::text::search_key;
+use trunkline_model::vocabulary::{AgentId, Timestamp};
+
+pub use self::cells::DateReader;
+use self::cells::{is_off, minute, quoted};
+use super::planner::SHIFT_COUNT_MAX;
+use super::week::{Week, local};
+use super::{Planner, Rejection};
+
+/// The first four are needed.
+pub const COLUMNS: [&str; 7] = ["agent", "date", "start", "end", "breaks", "training", "pinned"];
+const RUSSIAN_COLUMNS: [&str; 7] =
+    ["оператор", "дата", "начало", "конец", "перерывы", "обучение", "закреплена"];
+const PROBLEM_COUNT_MAX: usize = 10;
+
+/// The number of a line, and its cells or why it cannot be split.
+pub type SheetRow = (usize, Result<Vec<String>, String>);
+
+/// The words of a file for people, which names agents by id only where a name would not be read back.
+pub struct SheetWording {
+    pub headings: [&'static str; 7],
+    pub name: &'static str,
+    pub yes: &'static str,
+    pub separator: char,
+}
+
+/// The draft, or else the published roster, as CSV. The column `name` is for the reader.
+pub fn write(planner: &Planner<'_>, week: &Week, wording: Option<&SheetWording>) -> String {
+    let agents = wording.map(|_| agents_by_key(planner, week)).unwrap_or_default();
+    let words =
+        wording.unwrap_or(&SheetWording { headings: COLUMNS, name: "name", yes: "yes", separator: ',' });
+    let mut row = Row::separated_by(words.separator);
+    let head = words.headings.into_iter().fold(&mut row, Row::text).text(words.name).end();
+    let clock = |at: Timestamp| local(&week.zone, at).strftime("%H:%M").to_string();
+    // The byte-order mark makes spreadsheets read names as UTF-8.
+    let mut text = format!("\u{feff}{head}");
+    for shift in planner.roster(week).shifts(true) {
+        let name = planner.directory.agent(&shift.agent_id, planner.now).map_or("", |it| &it.name);
+        let unique = agents.get(&name.to_lowercase()).is_some_and(|it| *it == [&shift.agent_id]);
+        let readable = unique && name.starts_with(char::is_alphabetic);
+        let (agent, name) = if readable { (name, "") } else { (shift.agent_id.as_str(), name) };
+        row.text(agent)
+            .plain(week.date(week.day_of(shift.from)))
+            .plain(clock(shift.from))
+            .plain(clock(shift.to));
+        for kind in [PlannedKind::Break, PlannedKind::Training] {
+            let spans = shift
+                .activities
+                .iter()
+                .filter(|it| it.kind == kind)
+                .map(|it| format!("{}-{}", clock(it.from), clock(it.to)));
+            row.plain(spans.collect::<Vec<_>>().join(" "));
+        }
+        let name = if is_formula(name) { format!("'{name}") } else { name.to_owned() };
+        text += &row.optional(shift.pinned.then_some(words.yes)).text(&name).end();
+    }
+    text
+}
+
+/// The place of each of the columns, if a row has the needed headings.
+pub fn headings(cells: &[String]) -> Option<[Option<usize>; 7]> {
+    let singular = |text: &str| text.trim().to_lowercase().trim_end_matches('s').to_owned();
+    let place = |name: &str| cells.iter().position(|it| singular(it) == singular(name));
+    let places = [COLUMNS.map(place), RUSSIAN_COLUMNS.map(place)];
+    places.into_iter().find(|it| it[..4].iter().all(Option::is_some))
+}
+
+/// Whether a row heads the columns of a grid.
+pub fn heads_grid(week: &Week, cells: &[String], dates: DateReader) -> bool {
+    grid::DayColumns::of(week, cells, dates).is_some()
+}
+
+/// The draft that a file gives. `tables` are its sheets, in each way that they can be read; the first list counts, or else the
+/// first grid with an agent on a day of the week. An agent is named by id, staff number or name.
+///
+/// # Errors
+/// With line and cause, when a row cannot be read. No shift is returned then.
+pub fn read(
+    planner: &Planner<'_>,
+    week: &Week,
+    tables: &[Vec<SheetRow>],
+    dates: DateReader,
+) -> Result<Imported, Rejection> {
+    let malformed = |why: &str| Rejection::Malformed(why.to_owned());
+    let reader = SheetReader::new(planner, week, dates);
+    let mut read = (tables.iter().filter_map(|rows| reader.list(rows)))
+        .chain(tables.iter().filter_map(|rows| reader.grid(rows)));
+    let first = read.next().ok_or_else(|| {
+        malformed("no row has the headings agent, date, start and end, or two days of a grid")
+    })?;
+    let fits = |it: &Table| it.days.contains(&true);
+    let Table { days, shifts, mut problems } =
+        if fits(&first) { first } else { read.find(fits).unwrap_or(first) };
+    if problems.len() > PROBLEM_COUNT_MAX {
+        problems[PROBLEM_COUNT_MAX] = format!("and {} more", problems.len() - PROBLEM_COUNT_MAX);
+        problems.truncate(PROBLEM_COUNT_MAX + 1);
+    }
+    if !problems.is_empty() {
+        return Err(malformed(&problems.join("; ")));
+    }
+    if shifts.is_empty() {
+        return Err(malformed(&format!("the file has no shifts from {} to {}", week.monday, week.date(6))));
+    }
+    let kept = planner
+        .roster(week)
+        .shifts(true)
+        .iter()
+        .filter(|it| days.get(week.day_of(it.from) as usize) == Some(&false));
+    let imported = Imported { kept: kept.cloned().collect(), read: shifts };
+    if imported.read.len() + imported.kept.len() > SHIFT_COUNT_MAX {
+        return Err(malformed("a week has at most 10,000 shifts: divide the staff group"));
+    }
+    Ok(imported)
+}
+
+/// The shifts of a new draft.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub struct Imported {
+    pub read: Vec<Shift>,
+    /// Those of the days for which a grid has no column, as at the end of a month's sheet.
+    pub kept: Vec<Shift>,
+}
+
+/// What one table says of the week.
+#[derive(Default)]
+struct Table {
+    /// The days that it replaces.
+    days: [bool; 7],
+    shifts: Vec<Shift>,
+    problems: Vec<String>,
+}
+
+impl Table {
+    fn add(&mut self, line: usize, read: Result<Option<Shift>, String>) {
+        match read {
+            Ok(shift) => self.shifts.extend(shift),
+            Err(why) => self.problems.push(format!("line {line}: {why}")),
+        }
+    }
+}
+
+struct SheetReader<'a> {
+    planner: &'a Planner<'a>,
+    week: &'a Week,
+    dates: DateReader,
+    agents: BTreeMap<String, Vec<&'a AgentId>>,
+}
+
+/// The agents under each id, staff number and name, in lower case.
+fn agents_by_key<'a>(planner: &Planner<'a>, week: &Week) -> BTreeMap<String, Vec<&'a AgentId>> {
+    let mut agents: BTreeMap<String, Vec<&AgentId>> = BTreeMap::new();
+    for agent in planner.directory.agents(planner.now.max(week.midnight(0))) {
+        for key in [agent.agent_id.as_str(), &agent.staff_number, &agent.name] {
+            let named = agents.entry(key.trim().to_lowercase()).or_default();
+            named.push(&agent.agent_id);
+            named.dedup();
+        }
+    }
+    agents
+}
+
+impl<'a> SheetReader<'a> {
+    fn new(planner: &'a Planner<'a>, week: &'a Week, dates: DateReader) -> Self {
+        let mut agents = agents_by_key(planner, week);
+        // A name is also found with `е` for `ё`, unless another agent has that spelling.
+        let mut respelt: BTreeMap<String, Vec<&AgentId>> = BTreeMap::new();
+        for (key, named) in agents.iter().filter(|(key, _)| !agents.contains_key(&search_key(key))) {
+            respelt.entry(search_key(key)).or_default().extend(named.iter().copied());
+        }
+        agents.append(&mut respelt);
+        Self { planner, week, dates, agents }
+    }
+
+    fn agent(&self, text: &str) -> Result<&'a AgentId, String> {
+        let named = self.agents.get(&text.to_lowercase()).or_else(|| self.agents.get(&search_key(text)));
+        match named.filter(|_| !text.is_empty()).map(Vec::as_slice) {
+            Some([only]) => Ok(only),
+            Some(_) => Err(format!("{} names several agents: use the id", quoted(text))),
+            None => Err(format!("{} is not an agent's id, staff number or name", quoted(text))),
+        }
+    }
+
+    fn completed(&self, shift: Shift) -> Result<Option<Shift>, String> {
+        self.planner.completed(self.week, shift).map(Some).map_err(|why| why.to_string())
+    }
+
+    /// `None` when no row has the headings of a list.
+    fn list(&self, rows: &[SheetRow]) -> Option<Table> {
+        let heading = |row: &SheetRow| headings(row.1.as_ref().ok()?);
+        let (first, places) = rows.iter().enumerate().find_map(|(nth, row)| Some((nth, heading(row)?)))?;
+        let mut table = Table { days: [true; 7], ..Table::default() };
+        for (line, cells) in rows[first + 1..].iter().filter(|row| heading(row).is_none()) {
+            let read = cells.clone().and_then(|cells| {
+                self.listed_shift(
+                    places.map(|place| place.and_then(|it| cells.get(it)).map_or("", |it| it.trim())),
+                )
+            });
+            table.add(*line, read);
+        }
+        Some(table)
+    }
+
+    /// `None` for a row without times, which is a day off.
+    fn listed_shift(&self, cells: [&str; 7]) -> Result<Option<Shift>, String> {
+        let [agent, date, start, end, breaks, training, pinned] = cells;
+        if is_off(start) && is_off(end) {
+            return Ok(None);
+        }
+        let agent_id = self.agent(agent)?.clone();
+        let (day, start) = (cells::day(self.week, date, self.dates)?, minute(start)?);
+        let at = |minute: u16, ends: bool| cells::instant(self.week, day, start, minute, ends);
+        let mut activities = Vec::new();
+        for (kind, spans) in [(PlannedKind::Break, breaks), (PlannedKind::Training, training)] {
+            let spans = spans.replace('–', "-").split('-').map(str::trim).collect::<Vec<_>>().join("-");
+            for span in spans.split([' ', ',', ';', '\n']).filter(|it| !it.is_empty()) {
+                let (from, to) = span
+                    .split_once('-')
+                    .ok_or_else(|| format!("{} is not a span: expected as 12:00-12:30", quoted(span)))?;
+                activities.push(PlannedActivity {
+                    from: at(minute(from)?, false),
+                    to: at(minute(to)?, true),
+                    kind,
+                });
+            }
+        }
+        let pinned = match pinned.to_lowercase().as_str() {
+            "" | "no" | "нет" | "false" | "0" => false,
+            "yes" | "да" | "true" | "1" | "x" => true,
+            _ => return Err(format!("pinned is {}: expected yes or no", quoted(pinned))),
+        };
+        self.completed(Shift {
+            agent_id,
+            from: at(start, false),
+            to: at(minute(end)?, true),
+            activities,
+            pinned,
+        })
+    }
+}
