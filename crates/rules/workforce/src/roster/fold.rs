@@ -5,11 +5,10 @@ use std::collections::BTreeSet;
 use trunkline_model::facts::workforce::{RequestStatus, Shift, WorkforceFact};
 use trunkline_model::kernel::Saved;
 use trunkline_model::kernel::rows::{RowsMut, read, write};
-use trunkline_model::vocabulary::{AbsenceId, Millis, StaffGroupId, SwapId, Timestamp};
+use trunkline_model::vocabulary::{AbsenceId, StaffGroupId, SwapId, Timestamp};
 
-use super::records::{Absence, Draft, Excuse, RosterAtApproval, ShiftVersion, Swap, SwapTerms, WeekRoster};
+use super::records::{Absence, Draft, Excuse, LeaveApproval, ShiftVersion, Swap, SwapTerms, WeekRoster};
 use super::rosters::{Rosters, timed};
-use super::week::DAY;
 
 pub(crate) fn fold(rows: &mut dyn RowsMut, fact: &WorkforceFact, at: Timestamp) {
     match fact {
@@ -134,8 +133,13 @@ fn fold_request(rows: &mut dyn RowsMut, fact: &WorkforceFact, at: Timestamp) {
         }
         WorkforceFact::AbsenceDecided { absence_id, status, .. } => {
             change(rows, &format!("absence/{absence_id}"), |it: &mut Absence| it.status = *status);
-            if *status == RequestStatus::Approved {
-                keep_roster(rows, absence_id, at);
+            let key = format!("absence-approval/{absence_id}");
+            match status {
+                RequestStatus::Approved => {
+                    let approval = approval(&Rosters::new(&*rows), absence_id, at);
+                    write(rows, &key, &approval);
+                }
+                _ => change(rows, &key, |it: &mut LeaveApproval| it.cancelled_at = Some(at)),
             }
         }
         WorkforceFact::SwapRequested { swap_id, given, other_agent_id, taken, .. } => {
@@ -161,14 +165,11 @@ fn fold_request(rows: &mut dyn RowsMut, fact: &WorkforceFact, at: Timestamp) {
     }
 }
 
-/// Keeps the shifts around approved leave, which the next facts remove. The fold knows no time zone, so it takes eight days
-/// on each side.
-fn keep_roster(rows: &mut dyn RowsMut, absence_id: &AbsenceId, approved_at: Timestamp) {
-    let (rosters, margin) = (Rosters::new(&*rows), Millis(8 * DAY.0));
-    let Some(Absence { agent_id, from, to, .. }) = rosters.absence(absence_id) else { return };
-    let shifts = rosters.shifts_of(&agent_id, from - margin, to + margin).cloned().collect();
-    drop(rosters);
-    write(rows, &format!("absence-roster/{absence_id}"), &RosterAtApproval { approved_at, shifts });
+/// The shifts are still there: the next facts remove them.
+fn approval(rosters: &Rosters<'_>, absence_id: &AbsenceId, approved_at: Timestamp) -> LeaveApproval {
+    let absence = rosters.absence(absence_id);
+    let shifts = absence.iter().flat_map(|it| rosters.shifts_in(it)).map(|it| it.shift.clone()).collect();
+    LeaveApproval { approved_at, cancelled_at: None, shifts }
 }
 
 fn add_swap(rows: &mut dyn RowsMut, swap_id: &SwapId, terms: SwapTerms) {

@@ -5,10 +5,10 @@ use std::ops::Range;
 use jiff::ToSpan as _;
 use jiff::civil::Date;
 use trunkline_model::facts::workforce::{RequestStatus, Shift};
-use trunkline_model::facts::{BalancePeriod, WorkRules};
+use trunkline_model::facts::{Agent, BalancePeriod, WorkRules};
 use trunkline_model::vocabulary::{AgentId, Millis, StaffGroupId, Timestamp};
 
-use super::records::{Absence, RosterAtApproval, ShiftVersion};
+use super::records::{Absence, LeaveApproval};
 use super::week::instant;
 use super::{Planner, Week};
 
@@ -18,7 +18,7 @@ pub struct WeekHours {
     pub work: Millis,
     /// Zero for none.
     pub contract: Millis,
-    /// The part of `contract` that leave stands for.
+    /// The work that leave stands for.
     pub leave: Millis,
     pub overtime: Millis,
     /// At the end of the week; `None` when none is kept.
@@ -66,8 +66,8 @@ impl WeekTarget {
     }
 }
 
-/// Approved leave, with the agent's shifts as they were before.
-type Leave = (Absence, RosterAtApproval);
+/// Leave that is or was approved.
+type Leave = (Absence, LeaveApproval);
 
 impl Planner<'_> {
     pub fn hours(&self, week: &Week, agent_id: &AgentId, draft: bool) -> WeekHours {
@@ -108,7 +108,7 @@ impl Planner<'_> {
     }
 
     fn read_target(&self, week: &Week, agent_id: &AgentId) -> WeekTarget {
-        if self.contract(agent_id, &self.days(week.monday, 0..7)) == Millis::ZERO {
+        if self.contract(agent_id, week.monday) == Millis::ZERO {
             return WeekTarget::default();
         }
         let period = self.work_rules(week, agent_id).balance_period;
@@ -117,12 +117,12 @@ impl Planner<'_> {
         let shifts: Vec<&Shift> =
             self.rosters.shifts_of(agent_id, whole.start, whole.end).map(|it| &it.shift).collect();
         let leave: Vec<Leave> = (self.rosters.absences_after(agent_id, whole.start).into_iter())
-            .filter(|(_, it)| it.status == RequestStatus::Approved && it.from < whole.end)
-            .map(|(absence_id, it)| (it, self.rosters.roster_at_approval(&absence_id)))
+            .filter(|(_, it)| it.from < whole.end)
+            .filter_map(|(absence_id, it)| Some((it, self.rosters.leave_approval(&absence_id)?)))
             .collect();
         let target = |monday: Date| {
-            let contract = self.contract(agent_id, &self.days(monday, 0..7));
-            let leave = self.leave_hours(monday, contract, &leave, &shifts);
+            let contract = self.contract(agent_id, monday);
+            let leave = self.leave_hours(agent_id, monday, contract, &leave, &shifts);
             WeekTarget { contract, leave, ..WeekTarget::default() }
         };
         let change = |monday: &Date| {
@@ -137,41 +137,48 @@ impl Planner<'_> {
         }
     }
 
-    /// A week that is over keeps the contract that it had at its end. One from before the agent was defined has today's.
-    fn contract(&self, agent_id: &AgentId, week: &Range<Timestamp>) -> Millis {
-        let last = week.end - Millis(1);
-        let instants = [self.now.clamp(week.start, last), last, week.start, self.now];
-        instants
-            .iter()
-            .find_map(|at| self.directory.agent(agent_id, *at))
-            .map_or(Millis::ZERO, |it| it.week_ms)
+    fn contract(&self, agent_id: &AgentId, monday: Date) -> Millis {
+        self.definition(agent_id, monday).map_or(Millis::ZERO, |(it, _)| it.week_ms)
     }
 
-    /// Leave in a week that was rostered stands for the work that it took away, so a sick day leaves the balance as it was.
-    /// Before that, a day from Monday to Friday stands for a fifth of the contract.
-    fn leave_hours(&self, monday: Date, contract: Millis, leave: &[Leave], shifts: &[&Shift]) -> Millis {
+    /// A week goes by the end of its Thursday, so a change that is entered at a weekend leaves the week that was just worked. One
+    /// from before the agent was defined has today's definition.
+    fn definition(&self, agent_id: &AgentId, monday: Date) -> Option<(&Agent, Timestamp)> {
+        let (early, late) = (self.days(monday, 0..4), self.days(monday, 4..7));
+        let instants = [early.end - Millis(1), late.end - Millis(1), early.start, self.now];
+        instants.into_iter().find_map(|at| Some((self.directory.agent(agent_id, at)?, at)))
+    }
+
+    /// A day of leave stands for the work that it took away, so a sick day leaves the balance as it was. Leave that the planner
+    /// knew of took none away, and stands for a fifth of the contract from Monday to Friday.
+    fn leave_hours(
+        &self,
+        agent_id: &AgentId,
+        monday: Date,
+        contract: Millis,
+        leave: &[Leave],
+        shifts: &[&Shift],
+    ) -> Millis {
         let week = self.days(monday, 0..7);
-        let mut days = [Millis::ZERO; 7];
-        for (absence, before) in leave.iter().filter(|(it, _)| it.from < week.end && week.start < it.to) {
-            let published = |it: &ShiftVersion| {
-                let since = self.rosters.first_published_at(&it.staff_group_id, monday);
-                week.contains(&it.shift.from) && since.is_some_and(|at| at <= before.approved_at)
-            };
-            let rostered = before.shifts.iter().any(published);
-            for (nth, hours) in (0..).zip(&mut days) {
-                let day = self.days(monday, nth..nth + 1);
-                let stands_for = if rostered {
-                    work_in(before.shifts.iter().map(|it| &it.shift), &day)
-                        - work_in(shifts.iter().copied(), &day)
-                } else {
-                    Millis(i64::from(nth < 5) * contract.0 / 5)
-                };
-                if (absence.from..absence.to).contains(&day.start) {
-                    *hours = stands_for.max(*hours);
-                }
-            }
+        if leave.iter().all(|(it, _)| it.to <= week.start || week.end <= it.from) {
+            return Millis::ZERO;
         }
-        days.into_iter().sum::<Millis>().min(contract)
+        let group = self.definition(agent_id, monday).and_then(|(_, at)| self.group_at(agent_id, at));
+        let published_at = group.and_then(|it| self.rosters.first_published_at(it, monday));
+        let known = |it: &LeaveApproval| {
+            published_at.is_none_or(|at| it.approved_at <= at && it.cancelled_at.is_none_or(|end| at < end))
+        };
+        let of_day = |nth: i32| {
+            let day = self.days(monday, nth..nth + 1);
+            let covering = || leave.iter().filter(|(it, _)| (it.from..it.to).contains(&day.start));
+            covering().find(|(it, _)| it.status == RequestStatus::Approved)?;
+            // Cancelled leave counts too: a sick note is corrected by cancelling it and recording it again.
+            let planned = |(_, it): &Leave| {
+                work_in(&it.shifts, &day).max(Millis(i64::from(nth < 5 && known(it)) * contract.0 / 5))
+            };
+            Some((covering().map(planned).max()? - work_in(shifts.iter().copied(), &day)).max(Millis::ZERO))
+        };
+        (0..7).filter_map(of_day).sum()
     }
 
     /// Whether a planner has published the week for the staff group that the agent was in at its start.

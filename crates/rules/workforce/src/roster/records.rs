@@ -69,11 +69,13 @@ pub struct Absence {
     pub status: RequestStatus,
 }
 
-/// An agent's published shifts in the weeks of some leave, just before it was approved.
-#[derive(Debug, Clone, Default)]
-pub(super) struct RosterAtApproval {
+/// What the approval of leave did. It stays when the leave is cancelled, because the shifts do not come back.
+#[derive(Debug, Clone)]
+pub(super) struct LeaveApproval {
     pub approved_at: Timestamp,
-    pub shifts: Vec<ShiftVersion>,
+    pub cancelled_at: Option<Timestamp>,
+    /// The published shifts that started in the leave.
+    pub shifts: Vec<Shift>,
 }
 
 #[derive(Debug, Clone)]
@@ -132,7 +134,7 @@ trunkline_model::saved_records! {
     Draft { shifts, seed, move_count }
     ShiftVersion { shift, staff_group_id, since, until }
     Absence { agent_id, from, to, status }
-    RosterAtApproval { approved_at, shifts }
+    LeaveApproval { approved_at, cancelled_at, shifts }
     Swap { terms, status }
     Excuse { from, to, reason }
 }

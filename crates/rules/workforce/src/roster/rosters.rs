@@ -8,7 +8,7 @@ use trunkline_model::kernel::Saved;
 use trunkline_model::kernel::rows::{Order, Rows, below, between, end_of, read};
 use trunkline_model::vocabulary::{AbsenceId, AgentId, Millis, StaffGroupId, SwapId, Timestamp};
 
-use super::records::{Absence, Excuse, RosterAtApproval, SHIFT_LENGTH_MAX, ShiftVersion, Swap, WeekRoster};
+use super::records::{Absence, Excuse, LeaveApproval, SHIFT_LENGTH_MAX, ShiftVersion, Swap, WeekRoster};
 
 /// A key that sorts by time. No roster lies before 1970.
 pub(super) fn timed(prefix: &str, at: Timestamp) -> String {
@@ -106,8 +106,8 @@ impl<'a> Rosters<'a> {
         self.shifts_of(&absence.agent_id, from, absence.to).filter(move |it| from <= it.shift.from)
     }
 
-    pub(super) fn roster_at_approval(&self, absence_id: &AbsenceId) -> RosterAtApproval {
-        read(self.rows, &format!("absence-roster/{absence_id}")).unwrap_or_default()
+    pub(super) fn leave_approval(&self, absence_id: &AbsenceId) -> Option<LeaveApproval> {
+        read(self.rows, &format!("absence-approval/{absence_id}"))
     }
 
     /// An agent's requests for leave that ends after `at`, by id.

@@ -141,13 +141,55 @@ fn leave_counts_by_fifths_before_the_week_is_published_and_by_its_shifts_afterwa
         ("sick in a week with overtime", vec![], 22..=27, vec![[23, 23]], [40.0, 8.0, 8.0, 8.0]),
         ("recorded twice", vec![], 23..=27, vec![[26, 27], [27, 27]], [24.0, 16.0, 0.0, 0.0]),
         ("sick during leave", vec![[22, 23]], 24..=26, vec![[23, 24]], [16.0, 24.0, 0.0, 0.0]),
+        ("sick all week with overtime", vec![], 22..=27, vec![[22, 28]], [0.0, 48.0, 8.0, 8.0]),
+        ("extended over a day off", vec![], 22..=25, vec![[22, 25], [26, 26]], [0.0, 32.0, 0.0, -8.0]),
         ("sick all week", vec![], 23..=27, vec![[23, 27], [22, 28]], [0.0, 40.0, 0.0, 0.0]),
     ] {
         let mut centre = Centre::new(balanced(None));
-        before.into_iter().for_each(|days| centre.record_absence("anna", days));
+        for days in before {
+            centre.record_absence("anna", days);
+        }
         publish(&mut centre, worked);
-        after.into_iter().for_each(|days| centre.record_absence("anna", days));
+        for days in after {
+            centre.record_absence("anna", days);
+        }
         assert_eq!(hours(&centre, 22), expected, "{case}");
+    }
+}
+
+#[test]
+fn a_sick_note_that_is_cancelled_and_recorded_again_keeps_its_hours() {
+    let cancel = |centre: &mut Centre, request| {
+        let facts = centre.planner().decide(&id("agt_anna"), &request, false, "").unwrap();
+        centre.fold(facts);
+        centre.now = centre.now + Millis(1);
+    };
+    let mut centre = Centre::new(balanced(None));
+    let (mistaken, ahead) =
+        (centre.record_absence("anna", [26, 26]), centre.record_absence("anna", [22, 22]));
+    cancel(&mut centre, mistaken);
+    publish(&mut centre, 23..=25);
+    let sick = centre.record_absence("anna", [23, 25]);
+    assert_eq!(hours(&centre, 22)[1], 32.0);
+    cancel(&mut centre, ahead);
+    cancel(&mut centre, sick);
+    assert_eq!(hours(&centre, 22)[1], 0.0);
+    centre.record_absence("anna", [22, 24]);
+    // Friday was free, and no leave was known for it when the week was planned.
+    centre.record_absence("anna", [26, 26]);
+    assert_eq!(hours(&centre, 22)[1], 24.0);
+}
+
+#[test]
+fn a_contract_that_changes_after_thursday_applies_from_the_next_week() {
+    for (day, contracts) in [(3, [20, 20]), (4, [40, 20])] {
+        let mut facts = definitions(vec![germany()], Vec::new(), vec![agent("anna", 40)]);
+        let changed_at = march(&Centre::of(&facts), 8).at(day, 720);
+        facts.extend([revision(2, changed_at.0), DirectoryFact::AgentDefined(agent("anna", 20))]);
+        let centre = Centre { now: changed_at, ..Centre::of(&facts) };
+        let contract =
+            |day| centre.planner().hours(&march(&centre, day), &id("agt_anna"), false).contract.0 / HOUR;
+        assert_eq!([8, 15].map(contract), contracts);
     }
 }
 

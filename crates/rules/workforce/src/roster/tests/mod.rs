@@ -20,10 +20,10 @@ use trunkline_model::facts::{
 };
 use trunkline_model::kernel::replay;
 use trunkline_model::samples::{self, id, revision};
-use trunkline_model::vocabulary::{Millis, Timestamp};
+use trunkline_model::vocabulary::{AbsenceId, Millis, Timestamp};
 
 use super::sheet::{self, SheetRow};
-use super::{Need, Overtime, Planner, QUARTER, Rejection, Week};
+use super::{Need, Overtime, Planner, QUARTER, Rejection, RequestId, Week};
 
 const HOUR: i64 = 3_600_000;
 
@@ -162,11 +162,18 @@ impl Centre {
     }
 
     /// Records absence from one day of March to another.
-    fn record_absence(&mut self, name: &str, days: [u32; 2]) {
+    fn record_absence(&mut self, name: &str, days: [u32; 2]) -> RequestId {
         let [first, last] = days.map(|day| format!("2027-03-{day:02}"));
-        let (absence_id, agent_id) = (id(&format!("abs_n{}", self.rows.len())), id(&format!("agt_{name}")));
-        let facts = self.planner().request_leave(absence_id, &agent_id, [&first, &last], true, "").unwrap();
+        let absence_id: AbsenceId = id(&format!("abs_n{}", self.rows.len()));
+        // It comes after what was published, and before what will be.
+        self.now = self.now + Millis(1);
+        let facts = self
+            .planner()
+            .request_leave(absence_id.clone(), &id(&format!("agt_{name}")), [&first, &last], true, "")
+            .unwrap();
         self.fold(facts);
+        self.now = self.now + Millis(1);
+        RequestId::Absence(absence_id)
     }
 
     fn publish(&mut self, week: &Week, rows: &str) {
