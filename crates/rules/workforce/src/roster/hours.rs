@@ -187,7 +187,7 @@ impl Planner<'_> {
         group.is_some_and(|it| self.rosters.first_published_at(it, monday).is_some())
     }
 
-    fn group_at(&self, agent_id: &AgentId, at: Timestamp) -> Option<&StaffGroupId> {
+    pub(super) fn group_at(&self, agent_id: &AgentId, at: Timestamp) -> Option<&StaffGroupId> {
         let group = self.directory.staff_group_of(self.directory.agent(agent_id, at)?, at);
         group.map(|it| &it.staff_group_id)
     }

@@ -363,7 +363,31 @@ impl<'a> Planner<'a> {
             let worked = part_before(&it.shift, self.now);
             Some(published_change(&week, vec![it.shift.clone()], Vec::from_iter(worked), author))
         });
-        std::iter::once(decided).chain(removals).collect()
+        std::iter::once(decided).chain(removals).chain(self.clear_drafts(absence, author)).collect()
+    }
+
+    /// Removes the shifts in an absence that only a draft has.
+    fn clear_drafts(&self, absence: &Absence, author: &str) -> Vec<WorkforceFact> {
+        let days =
+            (absence.from.max(self.now - DAY).0..absence.to.0 + DAY.0).step_by(DAY.0 as usize).map(Timestamp);
+        let mut weeks: Vec<Week> = Vec::new();
+        for at in days {
+            let group = self.group_at(&absence.agent_id, at.max(self.now));
+            let seen = weeks.last().is_some_and(|it| it.contains(at) && Some(&it.staff_group_id) == group);
+            weeks.extend(group.filter(|_| !seen).and_then(|it| self.week_at(it, at).ok()));
+        }
+        let clear = |week: &Week| {
+            let roster = self.roster(week);
+            let absent = |it: &&Shift| {
+                (absence.from..absence.to).contains(&it.from)
+                    && self.now < it.to
+                    && !roster.published.contains(*it)
+            };
+            let removed: Vec<Shift> =
+                roster.shifts_of(&absence.agent_id, true).filter(absent).cloned().collect();
+            (!removed.is_empty()).then(|| self.change(week, &removed, Vec::new(), author.to_owned()).ok())?
+        };
+        weeks.iter().filter_map(clear).collect()
     }
 
     /// An agent's published shift that is not over, and its week.

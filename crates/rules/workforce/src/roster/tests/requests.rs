@@ -3,7 +3,7 @@ use trunkline_model::samples::id;
 use trunkline_model::vocabulary::AgentId;
 
 use super::{Centre, germany};
-use crate::roster::{Planner, Rejection, RequestId, Rule};
+use crate::roster::{Planner, Rejection, RequestId, Rule, Week};
 
 fn centre() -> Centre {
     let mut centre = Centre::new(germany());
@@ -88,4 +88,20 @@ fn an_extra_shift_goes_to_agents_who_are_free_and_rested_and_counts_once_accepte
     assert_eq!(scheduled(&centre), 0);
     run(&mut centre, |it| it.answer(&cleo, &RequestId::Swap(id("swp_one")), true, "")).unwrap();
     assert_eq!(scheduled(&centre), 1);
+}
+
+#[test]
+fn absence_also_removes_shifts_that_only_drafts_have() {
+    let mut centre = centre();
+    let (earlier, week) = (centre.week_of("2027-03-15"), centre.week());
+    centre.draft(&earlier, centre.shifts(&earlier, "anna,20,08:00,12:00|anna,21,08:00,12:00").unwrap());
+    centre.draft(
+        &week,
+        centre.shifts(&week, "anna,22,08:00,12:00|anna,23,07:00,15:30|anna,24,08:00,12:00").unwrap(),
+    );
+    centre.record_absence("anna", [21, 23]);
+    let days = |week: &Week| {
+        Vec::from_iter(centre.planner().roster(week).shifts(true).iter().map(|it| week.day_of(it.from)))
+    };
+    assert_eq!([&earlier, &week].map(days), [[5], [2]]);
 }
