@@ -140,11 +140,10 @@ impl AgentLimits {
         problems
     }
 
-    /// Why the agent cannot work a shift. One that is over stays, whatever leave is recorded later.
+    /// Why the agent cannot work a shift. One that is over stays, whatever is recorded or defined later.
     pub fn unavailable(&self, day: i32, shift: &Shift) -> Option<Rule> {
-        let absent =
-            self.now < shift.to && self.leave.iter().any(|(from, to)| (*from..*to).contains(&shift.from));
-        self.barred[day as usize].or(absent.then_some(Rule::Absence))
+        let absent = self.leave.iter().any(|(from, to)| (*from..*to).contains(&shift.from));
+        self.barred[day as usize].or(absent.then_some(Rule::Absence)).filter(|_| self.now < shift.to)
     }
 
     /// Whether the other weekends leave room for work on this one.

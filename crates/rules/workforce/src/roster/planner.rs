@@ -97,7 +97,12 @@ impl<'a> Planner<'a> {
         let agents: BTreeSet<&AgentId> =
             self.roster(week).shifts(draft).iter().map(|it| &it.agent_id).collect();
         let of = |agent_id| {
-            self.limits(week, agent_id).violations(week, &self.shifts_around(week, agent_id, draft))
+            let mut found =
+                self.limits(week, agent_id).violations(week, &self.shifts_around(week, agent_id, draft));
+            // An agent who has moved has shifts in another staff group, which judges them.
+            let own = |from| self.roster(week).shifts_of(agent_id, draft).any(|it| it.from == from);
+            found.retain(|it| !matches!(it.rule, Rule::Membership | Rule::Certification) || own(it.from));
+            found
         };
         agents.into_iter().flat_map(of).collect()
     }
@@ -131,14 +136,16 @@ impl<'a> Planner<'a> {
         })
     }
 
-    /// Publishes the draft. A broken rule prevents that, unless its shift is published and has begun.
+    /// Publishes the draft. A broken rule prevents that, unless its shift is published and has begun, or it is about
+    /// overtime that is published: another week or a new contract can turn that into too much.
     ///
     /// # Errors
     /// When there is no draft, or it breaks a rule.
     pub fn publish(&self, week: &Week, author: String) -> Result<WorkforceFact, Rejection> {
         let roster = self.roster(week);
         roster.draft.as_ref().ok_or(Rejection::NoDraft)?;
-        let mut violations = self.violations(week, true);
+        let (mut violations, before) = (self.violations(week, true), self.violations(week, false));
+        violations.retain(|it| !matches!(it.rule, Rule::Overtime | Rule::Balance) || !before.contains(it));
         violations.retain(|it| {
             let kept = roster
                 .shifts_of(&it.agent_id, true)

@@ -129,6 +129,13 @@ fn the_balance_limits_overtime_also_for_the_sake_of_a_later_week_but_never_the_c
         Vec::from_iter(centre.planner().violations(&march(&centre, day), false).iter().map(|it| it.rule))
     };
     assert_eq!([15, 22].map(broken), [vec![Rule::Balance], vec![]]);
+    // That overtime is published, and blocks only more of it.
+    let week = march(&centre, 15);
+    centre.publish(&week, &[days("anna", 15..=20), days("ben", 15..=15)].join("|"));
+    centre.draft(&week, centre.shifts(&week, &(days("anna", 15..=19) + "|anna,20,08:00,17:00")).unwrap());
+    assert!(
+        centre.planner().publish(&week, String::new()).unwrap_err().to_string().contains("room for 0:00 h")
+    );
 }
 
 #[test]

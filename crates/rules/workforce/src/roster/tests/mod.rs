@@ -134,7 +134,8 @@ impl Centre {
     }
 
     fn draft(&mut self, week: &Week, shifts: Vec<Shift>) {
-        let (staff_group_id, week, author) = (id("stg_travel"), week.monday.to_string(), String::new());
+        let (staff_group_id, week, author) =
+            (week.staff_group_id.clone(), week.monday.to_string(), String::new());
         self.fold([WorkforceFact::RosterDrafted {
             staff_group_id,
             week,

@@ -1,8 +1,9 @@
-use trunkline_model::facts::WorkRules;
-use trunkline_model::samples::id;
+use trunkline_model::facts::{Agent, DirectoryFact, StaffGroup, WorkRules};
+use trunkline_model::kernel::replay;
+use trunkline_model::samples::{id, revision};
 use trunkline_model::vocabulary::Millis;
 
-use super::{Centre, HOUR, germany};
+use super::{Centre, HOUR, agent, definitions, germany};
 use crate::roster::{Rejection, Rule, breaks, calendar, sheet};
 
 #[test]
@@ -201,4 +202,29 @@ fn the_calendar_feed_has_the_agents_published_shifts_in_utc() {
     );
     // A calendar that has the shift would show it twice under another UID.
     assert!(feed.contains("\r\nUID:agt_anna-2027-03-26@trunkline\r\n"), "{feed}");
+}
+
+#[test]
+fn an_agent_who_has_moved_keeps_neither_staff_group_from_publishing() {
+    let mut facts = definitions(vec![germany()], Vec::new(), vec![agent("anna", 40), agent("ben", 40)]);
+    let mut centre = Centre::of(&facts);
+    let week = centre.week();
+    centre.publish(&week, "anna,22,08:00,12:00");
+    let mut operator = centre.directory.operator(centre.now).unwrap().clone();
+    let claims = StaffGroup::new(id("stg_claims"), vec![id("que_travel")]);
+    operator.staff_groups.push(StaffGroup { teams: vec![id("tem_claims")], ..claims });
+    let anna = Agent { team_id: Some(id("tem_claims")), ..agent("anna", 40) };
+    centre.now = week.midnight(2);
+    facts.extend([
+        revision(2, centre.now.0),
+        DirectoryFact::OperatorDefined(operator),
+        DirectoryFact::AgentDefined(anna),
+    ]);
+    centre.directory = replay(&facts);
+    let other = centre.planner().week(&id("stg_claims"), "2027-03-22").unwrap();
+    centre.publish(&other, "anna,25,08:00,12:00");
+    centre.publish(&week, "anna,22,08:00,12:00|ben,25,08:00,12:00");
+    assert_eq!([&week, &other].map(|it| centre.planner().violations(it, false)), [[], []]);
+    centre.draft(&week, centre.shifts(&week, "anna,26,08:00,12:00").unwrap());
+    assert_eq!(centre.planner().violations(&week, true)[0].rule, Rule::Membership);
 }
