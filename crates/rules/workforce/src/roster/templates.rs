@@ -32,7 +32,7 @@ impl TemplateStart<'_> {
     /// Both ends go by the local clock, so that shifts still meet in the night of a clock change.
     pub fn span(self, week: &Week, day: i32) -> (Timestamp, Timestamp) {
         let length = (self.template.length_ms.0 / 60_000) as u16;
-        (week.at(day, self.minute), week.at(day, self.minute + length))
+        (week.reaching(day, self.minute), week.reaching(day, self.minute + length))
     }
 
     /// The shift of a day. One that a clock change makes longer gets the longer breaks that it needs. If it breaks a rule even

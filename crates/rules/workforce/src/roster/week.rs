@@ -59,6 +59,25 @@ impl Week {
         instant(&self.zone, self.date(day + i32::from(minute / 1_440)), minute % 1_440)
     }
 
+    /// As [`Week::at`], but a time that a clock change skips is the instant of the change.
+    pub(super) fn reaching(&self, day: i32, minute: u16) -> Timestamp {
+        let earliest = self.occurrences(day, minute).0;
+        let skipped = self.at(day, minute) != earliest;
+        let change =
+            self.zone.following(jiff::Timestamp::from_millisecond(earliest.0).unwrap_or_default()).next();
+        change.filter(|_| skipped).map_or(earliest, |it| Timestamp(it.timestamp().as_millisecond()))
+    }
+
+    /// The earlier and the later reading of a local time. They differ in the hour of a clock change.
+    pub(super) fn occurrences(&self, day: i32, minute: u16) -> (Timestamp, Timestamp) {
+        let (date, minute) = (self.date(day + i32::from(minute / 1_440)), minute % 1_440);
+        let readings =
+            || self.zone.to_ambiguous_timestamp(date.at((minute / 60) as i8, (minute % 60) as i8, 0, 0));
+        [readings().earlier(), readings().later()]
+            .map(|it| Timestamp(it.map_or(0, jiff::Timestamp::as_millisecond)))
+            .into()
+    }
+
     /// The quarter-hours, counted from Monday's midnight, whose middle is in a span.
     pub(super) fn quarters(&self, from: Timestamp, to: Timestamp, count: usize) -> std::ops::Range<usize> {
         let index =

@@ -13,6 +13,7 @@ const AUTUMN: &str = "2027-10-30";
 fn a_template_keeps_its_clock_times_unless_that_breaks_a_rule() {
     let with_break = |it| ShiftTemplate { breaks: vec![TemplateBreak { length_ms: Millis(HOUR / 2) }], ..it };
     let short_days = WorkRules { day_ms_max: Millis(8 * HOUR), ..germany() };
+    let half_past_two = ShiftTemplate { first_start_minute: 150, ..template(3..=3, 240) };
     let unlimited = WorkRules::unlimited(id("wrk_none"));
     for (date, day, template, rules, expected) in [
         (AUTUMN, 5, template(22..=22, 510), germany(), ("22:00", "06:30", 540)),
@@ -23,6 +24,7 @@ fn a_template_keeps_its_clock_times_unless_that_breaks_a_rule() {
         (AUTUMN, 5, template(8..=8, 1_440), unlimited, ("08:00", "07:00", 1_440)),
         // These start in the hour that the clock skips.
         (SPRING, 6, template(2..=2, 240), germany(), ("03:00", "06:00", 180)),
+        (SPRING, 6, half_past_two, germany(), ("03:00", "06:30", 210)),
         (SPRING, 6, template(2..=2, 60), germany(), ("03:00", "04:00", 60)),
     ] {
         let centre = Centre::of(&definitions(vec![rules.clone()], vec![template], Vec::new()));
