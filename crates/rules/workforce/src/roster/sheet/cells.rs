@@ -1,9 +1,9 @@
 //! Dates, times and days off, as people write them in a roster.
 
 use jiff::civil::Date;
-use trunkline_model::vocabulary::Timestamp;
+use trunkline_model::vocabulary::{Millis, Timestamp};
 
-use crate::roster::Week;
+use crate::roster::week::{Week, local};
 
 /// Reads a date as all imports do: with the day, the month or the year first.
 pub type DateReader = fn(&str) -> [Option<Date>; 3];
@@ -75,9 +75,21 @@ pub(super) fn minute(text: &str) -> Result<u16, String> {
     read().ok_or_else(|| format!("{} is not a time: expected as 08:30", quoted(text)))
 }
 
-/// A time of a shift that starts at the minute `start` of a day. One before that is on the next day.
-pub(super) fn instant(week: &Week, day: i32, start: u16, minute: u16, ends: bool) -> Timestamp {
-    week.at(day, if minute < start || (ends && minute == start) { minute + 1_440 } else { minute })
+/// A time as a list has it. In the hour that the clocks repeat, the second 02:30 is `02:30B`.
+pub(super) fn clock(week: &Week, at: Timestamp) -> String {
+    let time = local(&week.zone, at);
+    let first = week.at(week.day_of(at), time.hour() as u16 * 60 + time.minute() as u16);
+    format!("{}{}", time.strftime("%H:%M"), if at.since(first) >= Millis::from_secs(60) { "B" } else { "" })
+}
+
+/// The instant of a [`clock`] time on a day, or on the next one where it would be before `earliest`.
+pub(super) fn instant(week: &Week, day: i32, text: &str, earliest: Timestamp) -> Result<Timestamp, String> {
+    let (minute, second) = match text.strip_suffix(['B', 'b']) {
+        Some(time) => (minute(time)?, true),
+        None => (minute(text)?, false),
+    };
+    let on = |day: i32| if second { week.occurrences(day, minute).1 } else { week.at(day, minute) };
+    Ok(Some(on(day)).filter(|at| earliest <= *at).unwrap_or_else(|| on(day + 1)))
 }
 
 pub(super) fn is_off(text: &str) -> bool {

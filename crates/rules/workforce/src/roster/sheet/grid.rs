@@ -181,7 +181,7 @@ impl<'a> SheetReader<'a> {
                 week.date(day)
             )
         })?;
-        let (from, to) = (week.at(day, start), cells::instant(week, day, start, end, true));
+        let (from, to) = (week.at(day, start), week.at(day + i32::from(end <= start), end));
         self.completed(Shift { agent_id: agent_id.clone(), from, to, activities: Vec::new(), pinned: false })
     }
 }

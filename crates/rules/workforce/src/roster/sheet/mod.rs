@@ -8,12 +8,12 @@ use std::collections::BTreeMap;
 use trunkline_model::csv::{Row, is_formula};
 use trunkline_model::facts::workforce::{PlannedActivity, PlannedKind, Shift};
 use trunkline_model::text::search_key;
-use trunkline_model::vocabulary::{AgentId, Timestamp};
+use trunkline_model::vocabulary::{AgentId, Millis, Timestamp};
 
 pub use self::cells::DateReader;
-use self::cells::{is_off, minute, quoted};
+use self::cells::{is_off, quoted};
 use super::planner::SHIFT_COUNT_MAX;
-use super::week::{Week, local};
+use super::week::Week;
 use super::{Planner, Rejection};
 
 /// The first four are needed.
@@ -40,7 +40,7 @@ pub fn write(planner: &Planner<'_>, week: &Week, wording: Option<&SheetWording>)
         wording.unwrap_or(&SheetWording { headings: COLUMNS, name: "name", yes: "yes", separator: ',' });
     let mut row = Row::separated_by(words.separator);
     let head = words.headings.into_iter().fold(&mut row, Row::text).text(words.name).end();
-    let clock = |at: Timestamp| local(&week.zone, at).strftime("%H:%M").to_string();
+    let clock = |at: Timestamp| cells::clock(week, at);
     // The byte-order mark makes spreadsheets read names as UTF-8.
     let mut text = format!("\u{feff}{head}");
     for shift in planner.roster(week).shifts(true) {
@@ -216,8 +216,9 @@ impl<'a> SheetReader<'a> {
             return Ok(None);
         }
         let agent_id = self.agent(agent)?.clone();
-        let (day, start) = (cells::day(self.week, date, self.dates)?, minute(start)?);
-        let at = |minute: u16, ends: bool| cells::instant(self.week, day, start, minute, ends);
+        let day = cells::day(self.week, date, self.dates)?;
+        let start = cells::instant(self.week, day, start, self.week.midnight(day))?;
+        let at = |text: &str, ends: bool| cells::instant(self.week, day, text, start + Millis(ends.into()));
         let mut activities = Vec::new();
         for (kind, spans) in [(PlannedKind::Break, breaks), (PlannedKind::Training, training)] {
             let spans = spans.replace('–', "-").split('-').map(str::trim).collect::<Vec<_>>().join("-");
@@ -225,11 +226,7 @@ impl<'a> SheetReader<'a> {
                 let (from, to) = span
                     .split_once('-')
                     .ok_or_else(|| format!("{} is not a span: expected as 12:00-12:30", quoted(span)))?;
-                activities.push(PlannedActivity {
-                    from: at(minute(from)?, false),
-                    to: at(minute(to)?, true),
-                    kind,
-                });
+                activities.push(PlannedActivity { from: at(from, false)?, to: at(to, true)?, kind });
             }
         }
         let pinned = match pinned.to_lowercase().as_str() {
@@ -237,12 +234,6 @@ impl<'a> SheetReader<'a> {
             "yes" | "да" | "true" | "1" | "x" => true,
             _ => return Err(format!("pinned is {}: expected yes or no", quoted(pinned))),
         };
-        self.completed(Shift {
-            agent_id,
-            from: at(start, false),
-            to: at(minute(end)?, true),
-            activities,
-            pinned,
-        })
+        self.completed(Shift { agent_id, from: start, to: at(end, true)?, activities, pinned })
     }
 }

@@ -4,7 +4,7 @@ use trunkline_model::vocabulary::Millis;
 
 use super::{Centre, HOUR, agent, definitions, germany, template};
 use crate::roster::week::local;
-use crate::roster::{Overtime, QUARTER, Rule};
+use crate::roster::{Overtime, QUARTER, Rule, sheet};
 
 const SPRING: &str = "2027-03-27";
 const AUTUMN: &str = "2027-10-30";
@@ -63,5 +63,22 @@ fn the_end_of_the_long_night_can_be_covered_unless_the_days_hours_forbid_it() {
         let need = centre.need(&week, &counts);
         let shortfall = planner.cover(&week, &need, false).shortfalls()[0];
         assert_eq!(planner.binding_rule(&week, false, &need.skills, &shortfall), expected);
+    }
+}
+
+#[test]
+fn a_sheet_tells_the_two_readings_of_the_repeated_hour_apart() {
+    let mut centre = Centre::new(germany());
+    let week = centre.week_of(AUTUMN);
+    for (times, work_minutes) in [
+        ("2027-10-30,22:00,06:30,02:30-02:00B", 540),
+        ("2027-10-30,22:00,06:30,02:45B-03:15", 540),
+        ("2027-10-30,22:00,02:30B,00:00-00:15", 315),
+        ("2027-10-31,02:30,06:00,02:00B-02:15B", 255),
+    ] {
+        let shifts = centre.shifts(&week, &format!("anna,{times}")).unwrap();
+        assert_eq!(shifts[0].work().0 / 60_000, work_minutes, "{times}");
+        centre.draft(&week, shifts);
+        assert!(sheet::write(&centre.planner(), &week, None).contains(times), "{times}");
     }
 }
