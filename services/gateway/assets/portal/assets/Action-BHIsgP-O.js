@@ -1,0 +1,1 @@
+export{t as Action}from"./Action-Dj5k0a0D.js";

@@ -1,0 +1,1 @@
+export{t as SecretField}from"./SecretField-DjbbE4e2.js";
