@@ -155,8 +155,7 @@ class Week:
         model, wanted = cp_model.CpModel(), {key[1:]: it for key, it in counts.items() if key[0] == skills and it}
         rows, conflicts = [], self.conflicts()
         for agent in self.groups[skills]:
-            away = {at for day in agent.leave_days for at in range(day * DAY, (day + 1) * DAY)}
-            free = [(day, nth) for day, nth in wanted if away.isdisjoint(self.shifts[nth].on_queue(day))]
+            free = [(day, nth) for day, nth in wanted if day not in agent.leave_days]
             row = {key: model.new_bool_var("") for key in free}
             for day in DAYS:
                 model.add_at_most_one(it for key, it in row.items() if key[0] == day)

@@ -92,7 +92,8 @@ impl Task {
         let start = |it: &Work| it.day * DAY + self.shifts[it.shift].start;
         let end = |it: &Work| it.day * DAY + self.shifts[it.shift].end;
         let on_leave = |it: &&Work| {
-            agent.leave_days.iter().any(|day| start(it) < (day + 1) * DAY && day * DAY < end(it))
+            // A shift belongs to the day on which it starts.
+            agent.leave_days.contains(&(start(it) / DAY))
         };
         let rules = [
             ("one shift a day", own.iter().map(|it| it.day).collect::<BTreeSet<_>>().len() < own.len()),
