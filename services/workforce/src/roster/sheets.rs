@@ -6,7 +6,7 @@ use trunkline_exports::{Format, Translation};
 use trunkline_tables::datetime::{Moment, moment};
 use trunkline_tables::notation::{DateOrder, Notation};
 use trunkline_tables::text::{Text, encoding};
-use trunkline_workforce_rules::roster::Week;
+
 use trunkline_workforce_rules::roster::sheet::{self, SheetRow, SheetWording};
 
 use crate::api::invalid;
@@ -16,9 +16,9 @@ const TITLE_ROW_COUNT_MAX: usize = 20;
 /// The most rows that are read, with those of days off.
 const ROW_COUNT_MAX: usize = 20_000;
 
-/// Each sheet that has headings, split at the first separator that shows them. Text that is not Unicode is read as Windows-1252
-/// and as Windows-1251: ids, dates and times are the same in every code page, and a misread name matches no agent.
-pub(super) fn tables(week: &Week, bytes: &[u8]) -> Result<Vec<Vec<SheetRow>>, String> {
+/// The rows of the first sheet and separator that give the headings. Text that is not Unicode is read as Windows-1252, or with
+/// Russian headings as Windows-1251: ids, dates and times are the same in every code page, and a misread name matches no agent.
+pub(super) fn rows(bytes: &[u8]) -> Result<Vec<SheetRow>, String> {
     if bytes.starts_with(&[0x1f, 0x8b]) {
         return Err("this is a compressed file: unpack it".to_owned());
     }
@@ -27,24 +27,20 @@ pub(super) fn tables(week: &Week, bytes: &[u8]) -> Result<Vec<Vec<SheetRow>>, St
         read("windows-1252")
             .map(|it| it.into_iter().chain(read("windows-1251").unwrap_or_default()).collect())
     });
-    let mut tables = Vec::new();
     for text in sheets.map_err(|fault| fault.reason)? {
-        let separator_of = |heads: &dyn Fn(&[String]) -> bool| {
-            let heading = |(_, cells): SheetRow| cells.is_ok_and(|it| heads(&it));
-            Text::SEPARATORS.into_iter().find(|it| text.rows(*it).take(TITLE_ROW_COUNT_MAX).any(heading))
-        };
-        let separator = separator_of(&|it| sheet::headings(it).is_some())
-            .or_else(|| separator_of(&|it| sheet::heads_grid(week, it, dates)));
-        let rows = Vec::from_iter(separator.into_iter().flat_map(|it| text.rows(it)).take(ROW_COUNT_MAX + 1));
-        match rows.len() {
-            0 => {}
-            1..=ROW_COUNT_MAX => tables.push(rows),
-            // A long sheet after a roster holds other data.
-            _ if tables.is_empty() => return Err(format!("the table has more than {ROW_COUNT_MAX} rows")),
-            _ => {}
+        for separator in Text::SEPARATORS {
+            let heading = |(_, cells): SheetRow| cells.is_ok_and(|it| sheet::headings(&it).is_some());
+            if text.rows(separator).take(TITLE_ROW_COUNT_MAX).any(heading) {
+                let rows: Vec<SheetRow> = text.rows(separator).take(ROW_COUNT_MAX + 1).collect();
+                return if rows.len() > ROW_COUNT_MAX {
+                    Err(format!("the table has more than {ROW_COUNT_MAX} rows"))
+                } else {
+                    Ok(rows)
+                };
+            }
         }
     }
-    Ok(tables)
+    Ok(Vec::new())
 }
 
 /// The [`sheet::DateReader`].

@@ -10,7 +10,7 @@ use trunkline_runtime::paging::{PageSizes, Pager};
 
 use trunkline_workforce_api::v1 as wire;
 use trunkline_workforce_api::v1::roster_service_server::RosterService;
-use trunkline_workforce_rules::roster::sheet::{self, Imported};
+use trunkline_workforce_rules::roster::sheet;
 use trunkline_workforce_rules::roster::{Candidate, Need, Planner, Rejection, Week};
 
 use super::{RosterApi, instant, sheets, views};
@@ -61,18 +61,18 @@ impl RosterService for RosterApi {
     ) -> Answer<wire::ImportRosterResponse> {
         let wire::ImportRosterRequest { staff_group_id, week, content, author } = request.into_inner();
         let week = self.editable(&staff_group_id, &week)?;
-        let (sought, imported) = (week.clone(), week.clone());
-        let tables = blocking(move || Ok(sheets::tables(&sought, &content))).await?;
-        let Imported { read, kept } = self
+        let imported = week.clone();
+        let rows = blocking(move || Ok(sheets::rows(&content))).await?;
+        let shifts = self
             .read(move |planner| {
-                sheet::read(planner, &imported, &tables.map_err(Rejection::Malformed)?, sheets::dates)
+                sheet::read(planner, &imported, &rows.map_err(Rejection::Malformed)?, sheets::dates)
             })
             .await?;
-        let (staff_group_id, shift_count) = (week.staff_group_id.clone(), read.len() as u32);
+        let (staff_group_id, shift_count) = (week.staff_group_id.clone(), shifts.len() as u32);
         let fact = WorkforceFact::RosterDrafted {
             staff_group_id,
             week: week.monday.to_string(),
-            shifts: [read, kept].concat(),
+            shifts,
             seed_number: 0,
             move_count: 0,
             author,

@@ -7556,8 +7556,8 @@ export interface paths {
         get?: never;
         put?: never;
         /**
-         * Replaces the draft by the shifts of a CSV file.
-         * @description Replaces the draft by the shifts of a CSV file.
+         * Replaces the draft by the shifts of a CSV file or a workbook.
+         * @description Replaces the draft by the shifts of a CSV file or a workbook.
          */
         post: operations["ImportRoster"];
         delete?: never;
@@ -18880,8 +18880,8 @@ export interface components {
             agentId: string;
             /**
              * Format: int64
-             * @description Work and leave less the contract's hours, over the period up to the end of this week; may be negative. Absent when the
-             *     agent's work rules keep no balance.
+             * @description Work and leave less the contract's hours, over the period up to the end of this week; may be negative. A week that is
+             *     not published, or that began before the agent joined, adds only its overtime. Absent when the work rules keep no balance.
              */
             balanceMs: string;
             /**
@@ -18891,7 +18891,7 @@ export interface components {
             contractMs: string;
             /**
              * Format: int64
-             * @description The part of `contract_ms` that approved leave stands for.
+             * @description The work that approved leave stands for.
              */
             leaveMs: string;
             /**

@@ -19,20 +19,20 @@ const WEEKDAYS: [&str; 7] = [
     "sunday sun su sonntag so воскресенье вс",
 ];
 
-/// The weekday that a text names, from 0 for Monday, and its other words.
-pub(super) fn split_weekday(text: &str) -> (Option<i32>, String) {
+/// A text without the name of a weekday.
+fn without_weekday(text: &str) -> String {
     let lower = text.to_lowercase();
     for word in lower.split(|it: char| !it.is_alphanumeric()) {
-        if let Some(day) = WEEKDAYS.iter().position(|names| names.split(' ').any(|it| it == word)) {
+        if WEEKDAYS.iter().any(|names| names.split(' ').any(|it| it == word)) {
             let rest = lower.replacen(word, " ", 1);
-            return (Some(day as i32), rest.trim_matches(|it: char| !it.is_alphanumeric()).to_owned());
+            return rest.trim_matches(|it: char| !it.is_alphanumeric()).to_owned();
         }
     }
-    (None, text.to_owned())
+    text.to_owned()
 }
 
 /// The dates that a text can mean, by order. One without a year has the year that is nearest to the week.
-pub(super) fn readings(week: &Week, text: &str, dates: DateReader) -> [Option<Date>; 3] {
+fn readings(week: &Week, text: &str, dates: DateReader) -> [Option<Date>; 3] {
     let numbers: Vec<&str> =
         text.split(|it: char| !it.is_ascii_digit()).filter(|it| !it.is_empty()).collect();
     let found = |read: &[Option<Date>; 3]| read.iter().any(Option::is_some);
@@ -47,19 +47,19 @@ pub(super) fn readings(week: &Week, text: &str, dates: DateReader) -> [Option<Da
 }
 
 /// The days from the week's Monday to a date.
-pub(super) fn day_of(week: &Week, date: Date) -> i32 {
+fn day_of(week: &Week, date: Date) -> i32 {
     (date - week.monday).get_days()
 }
 
 /// The week is known, so the order of day and month is never in doubt: only one reading is a day of it.
 pub(super) fn day(week: &Week, text: &str, dates: DateReader) -> Result<i32, String> {
-    let readings = readings(week, &split_weekday(text).1, dates);
+    let readings = readings(week, &without_weekday(text), dates);
     let found = readings.into_iter().flatten().map(|it| day_of(week, it)).find(|it| (0..7).contains(it));
     found.ok_or_else(|| format!("{} is not a date from {} to {}", quoted(text), week.monday, week.date(6)))
 }
 
 /// Minutes after midnight of `8:00`, `08:00:00` or `8:00 PM`.
-pub(super) fn minute(text: &str) -> Result<u16, String> {
+fn minute(text: &str) -> Result<u16, String> {
     let read = || {
         let lower = text.to_lowercase();
         let half = [("am", 0), ("pm", 12)].into_iter().find(|it| lower.ends_with(it.0));

@@ -1,7 +1,6 @@
-//! A week as a spreadsheet, in local time: a list with a row for each shift, or a grid of agents by days (`grid.rs`).
+//! A week as a spreadsheet: one row a shift, in local time.
 
 mod cells;
-mod grid;
 
 use std::collections::BTreeMap;
 
@@ -74,77 +73,44 @@ pub fn headings(cells: &[String]) -> Option<[Option<usize>; 7]> {
     places.into_iter().find(|it| it[..4].iter().all(Option::is_some))
 }
 
-/// Whether a row heads the columns of a grid.
-pub fn heads_grid(week: &Week, cells: &[String], dates: DateReader) -> bool {
-    grid::DayColumns::of(week, cells, dates).is_some()
-}
-
-/// The draft that a file gives. `tables` are its sheets, in each way that they can be read; the first list counts, or else the
-/// first grid with an agent on a day of the week. An agent is named by id, staff number or name.
+/// Reads the shifts below the headings. An agent is named by id, staff number or name.
 ///
 /// # Errors
 /// With line and cause, when a row cannot be read. No shift is returned then.
 pub fn read(
     planner: &Planner<'_>,
     week: &Week,
-    tables: &[Vec<SheetRow>],
+    rows: &[SheetRow],
     dates: DateReader,
-) -> Result<Imported, Rejection> {
+) -> Result<Vec<Shift>, Rejection> {
     let malformed = |why: &str| Rejection::Malformed(why.to_owned());
+    let heading = |row: &SheetRow| headings(row.1.as_ref().ok()?);
+    let (first, places) = (rows.iter().enumerate().find_map(|(nth, row)| Some((nth, heading(row)?))))
+        .ok_or_else(|| malformed("no row has the headings agent, date, start and end"))?;
+    if rows.len() - first - 1 > SHIFT_COUNT_MAX {
+        return Err(malformed("a week has at most 10,000 shifts: divide the staff group"));
+    }
     let reader = SheetReader::new(planner, week, dates);
-    let mut read = (tables.iter().filter_map(|rows| reader.list(rows)))
-        .chain(tables.iter().filter_map(|rows| reader.grid(rows)));
-    let first = read.next().ok_or_else(|| {
-        malformed("no row has the headings agent, date, start and end, or two days of a grid")
-    })?;
-    let fits = |it: &Table| it.days.contains(&true);
-    let Table { days, shifts, mut problems } =
-        if fits(&first) { first } else { read.find(fits).unwrap_or(first) };
+    let (mut shifts, mut problems) = (Vec::new(), Vec::new());
+    for (line, cells) in rows[first + 1..].iter().filter(|row| heading(row).is_none()) {
+        let read = cells.clone().and_then(|cells| {
+            reader.listed_shift(
+                places.map(|place| place.and_then(|it| cells.get(it)).map_or("", |it| it.trim())),
+            )
+        });
+        match read {
+            Ok(shift) => shifts.extend(shift),
+            Err(why) => problems.push(format!("line {line}: {why}")),
+        }
+    }
     if problems.len() > PROBLEM_COUNT_MAX {
         problems[PROBLEM_COUNT_MAX] = format!("and {} more", problems.len() - PROBLEM_COUNT_MAX);
         problems.truncate(PROBLEM_COUNT_MAX + 1);
     }
-    if !problems.is_empty() {
-        return Err(malformed(&problems.join("; ")));
-    }
-    if shifts.is_empty() {
-        return Err(malformed(&format!("the file has no shifts from {} to {}", week.monday, week.date(6))));
-    }
-    let kept = planner
-        .roster(week)
-        .shifts(true)
-        .iter()
-        .filter(|it| days.get(week.day_of(it.from) as usize) == Some(&false));
-    let imported = Imported { kept: kept.cloned().collect(), read: shifts };
-    if imported.read.len() + imported.kept.len() > SHIFT_COUNT_MAX {
-        return Err(malformed("a week has at most 10,000 shifts: divide the staff group"));
-    }
-    Ok(imported)
-}
-
-/// The shifts of a new draft.
-#[derive(Debug, Clone, PartialEq, Eq)]
-pub struct Imported {
-    pub read: Vec<Shift>,
-    /// Those of the days for which a grid has no column, as at the end of a month's sheet.
-    pub kept: Vec<Shift>,
-}
-
-/// What one table says of the week.
-#[derive(Default)]
-struct Table {
-    /// The days that it replaces.
-    days: [bool; 7],
-    shifts: Vec<Shift>,
-    problems: Vec<String>,
-}
-
-impl Table {
-    fn add(&mut self, line: usize, read: Result<Option<Shift>, String>) {
-        match read {
-            Ok(shift) => self.shifts.extend(shift),
-            Err(why) => self.problems.push(format!("line {line}: {why}")),
-        }
+    match (problems.is_empty(), shifts.is_empty()) {
+        (true, false) => Ok(shifts),
+        (true, true) => Err(malformed("the file has no shifts")),
+        (false, _) => Err(malformed(&problems.join("; "))),
     }
 }
 
@@ -191,22 +157,6 @@ impl<'a> SheetReader<'a> {
 
     fn completed(&self, shift: Shift) -> Result<Option<Shift>, String> {
         self.planner.completed(self.week, shift).map(Some).map_err(|why| why.to_string())
-    }
-
-    /// `None` when no row has the headings of a list.
-    fn list(&self, rows: &[SheetRow]) -> Option<Table> {
-        let heading = |row: &SheetRow| headings(row.1.as_ref().ok()?);
-        let (first, places) = rows.iter().enumerate().find_map(|(nth, row)| Some((nth, heading(row)?)))?;
-        let mut table = Table { days: [true; 7], ..Table::default() };
-        for (line, cells) in rows[first + 1..].iter().filter(|row| heading(row).is_none()) {
-            let read = cells.clone().and_then(|cells| {
-                self.listed_shift(
-                    places.map(|place| place.and_then(|it| cells.get(it)).map_or("", |it| it.trim())),
-                )
-            });
-            table.add(*line, read);
-        }
-        Some(table)
     }
 
     /// `None` for a row without times, which is a day off.

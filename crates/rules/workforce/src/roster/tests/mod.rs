@@ -130,7 +130,7 @@ impl Centre {
         let rows: Vec<SheetRow> = (1..).zip(rows.map(row).map(Ok)).collect();
         // The service has the reader of all imports, and the tests of other spellings.
         let dates = |text: &str| [Date::strptime("%d.%m.%Y", text).ok().or(text.parse().ok()); 3];
-        sheet::read(&self.planner(), week, &[rows], dates).map(|it| it.read)
+        sheet::read(&self.planner(), week, &rows, dates)
     }
 
     fn draft(&mut self, week: &Week, shifts: Vec<Shift>) {

@@ -1,1 +1,0 @@
-export{t as Action}from"./Action-Dj5k0a0D.js";

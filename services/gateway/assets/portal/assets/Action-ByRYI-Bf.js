@@ -1,0 +1,1 @@
+export{t as Action}from"./Action-CdS2uy86.js";

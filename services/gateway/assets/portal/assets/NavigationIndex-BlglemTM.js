@@ -1,0 +1,1 @@
+export{n as StandaloneIndex}from"./NavigationIndex-CHuUl_a5.js";

@@ -1,1 +1,0 @@
-export{n as StandaloneIndex}from"./NavigationIndex-cJ1CRgR5.js";

@@ -1,1 +1,0 @@
-export{t as SecretField}from"./SecretField-DjbbE4e2.js";
