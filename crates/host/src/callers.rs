@@ -298,13 +298,14 @@ const TABLE: &[(&str, &[Row])] = &[
     ("trunkline.workforce.v1.RosterService", &[
         (&[Gateway], &[
             "GetWeekRoster", "ChangeShifts", "ImportRoster", "DownloadRoster", "PublishRoster", "DiscardDraft", "StartSolver",
-            "StopSolver", "ListCoverCandidates", "OfferShifts", "SetWorkPatterns",
+            "StopSolver", "ListCoverCandidates", "OfferShifts", "SetWorkPatterns", "PlanActivity",
         ]),
     ]),
     ("trunkline.workforce.v1.ShiftRequestService", &[
         (&[Gateway], &[
             "ListAgentShifts", "ListSwapOptions", "RequestLeave", "RequestSwap", "AnswerShiftRequest", "ChangeCalendarFeed",
             "GetCalendarFeed", "ListShiftRequests", "DecideShiftRequest", "RecordAbsence", "SetPreferences",
+            "GetAgentLeave", "GetLeaveCalendar", "SetLeaveAllowance",
         ]),
     ]),
     ("trunkline.reporting.v1.CellReportService", &[(&[Reporting], &["ReadCellReports"])]),

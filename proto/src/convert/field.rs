@@ -4,10 +4,10 @@ use trunkline_model::vocabulary::{
     AbsenceId, AdjustmentId, AgentId, ArticleId, AttemptId, CalendarId, CalibrationId, CallerDigest,
     CampaignId, CannedReplyId, Cell, CommandId, CompanyId, ContactId, ContestId, ContractId, Currency,
     CustomerId, DefectId, DeviceId, DisputeId, Epoch, EvaluationId, EventId, ExamId, FlowId, FormId,
-    ImportId, InboxId, InterpreterLineId, InvoiceId, ItemId, LeadId, LegId, ListId, MessageId, Millis, Money,
-    NodeId, OfferId, OperatorId, PhoneNumber, Position, ProposalId, QueueId, RuleSetId, ScorecardId,
-    ScriptId, SellerId, SessionId, SiteId, SkillId, StaffGroupId, SwapId, TeamId, ThreadId, Timestamp,
-    TrialId, TrunkId, ViewId, WebhookId, WorkRuleId,
+    ImportId, InboxId, InterpreterLineId, InvoiceId, ItemId, LeadId, LeaveTypeId, LegId, ListId, MessageId,
+    Millis, Money, NodeId, OfferId, OperatorId, PhoneNumber, Position, ProposalId, QueueId, RuleSetId,
+    ScorecardId, ScriptId, SellerId, SessionId, SiteId, SkillId, StaffGroupId, SwapId, TeamId, ThreadId,
+    Timestamp, TrialId, TrunkId, ViewId, WebhookId, WorkRuleId,
 };
 
 use super::DecodeError;
@@ -116,6 +116,7 @@ ids!(
     SwapId,
     TrialId,
     ViewId,
+    LeaveTypeId,
     WorkRuleId
 );
 

@@ -52,6 +52,9 @@ pub(super) fn workforce(fact: &Fact) -> String {
         Fact::PreferencesSet { days, .. } => {
             format!("preferences {}", if days.is_empty() { "removed" } else { "set" })
         }
+        Fact::LeaveAllowanceSet { leave_type_id, year_number, .. } => {
+            format!("allowance of {} set for {year_number}", short(leave_type_id))
+        }
         Fact::CalendarFeedChanged { token_digest, .. } => {
             format!("calendar feed {}", if token_digest.is_empty() { "revoked" } else { "issued" })
         }

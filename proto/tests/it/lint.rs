@@ -48,6 +48,7 @@ const PLAIN_NUMBERS: &[(&str, &str)] = &[
     ("visit", "an ordinal"),
     ("weekday", "ISO 8601"),
     ("weight", "a share, in proportion to those of others"),
+    ("weekdays", "ISO 8601"),
 ];
 
 /// A text field with one of these words in its name needs a sensitivity.
@@ -77,6 +78,8 @@ const NOT_SENSITIVE: &[(&str, &str)] = &[
     ("trunkline.dialler.v1.NamedCount.name", "of what is counted"),
     ("trunkline.directory.v1.BotParameter.name", "a parameter, not a person"),
     ("trunkline.directory.v1.FlowStep.name", "a step, not a person"),
+    ("trunkline.directory.v1.LeaveType.name", "a kind of leave, not a person"),
+    ("trunkline.workforce.v1.LeaveTypeOption.name", "a kind of leave, not a person"),
     ("trunkline.directory.v1.InterpreterLine.name", "a service, not a person"),
     ("trunkline.directory.v1.InterpreterLine.number", "a service's, not a person's"),
     ("trunkline.media.v1.CallInterpreterLine.name", "a service, not a person"),

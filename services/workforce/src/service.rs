@@ -43,7 +43,7 @@ impl CellService for Workforce {
     const SPEC: ServiceSpec = ServiceSpec {
         name: "workforce",
         file: "rows",
-        version: 3,
+        version: 4,
         writes: &[LogName::Workforce],
         reads: &[],
         single: true,

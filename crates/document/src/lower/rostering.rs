@@ -1,8 +1,9 @@
-//! Reads work rules, shift templates and the rules of adherence.
+//! Reads work rules, shift templates, leave and the rules of adherence.
 
 use serde_saphyr::Spanned;
 use trunkline_model::facts::{
-    AdherenceRules, BalancePeriod, BreakRule, Rostering, ShiftTemplate, TemplateBreak, WorkRules,
+    AdherenceRules, BalancePeriod, BreakRule, LeaveQuota, LeaveType, Rostering, ShiftTemplate, TemplateBreak,
+    WorkRules,
 };
 use trunkline_model::vocabulary::Millis;
 
@@ -18,6 +19,12 @@ impl Lower {
                 &format!("{at}.shift_templates"),
                 &node.shift_templates,
                 Self::shift_template,
+            )),
+            leave_types: unplaced(it.all(&format!("{at}.leave_types"), &node.leave_types, Self::leave_type)),
+            leave_quotas: unplaced(it.all(
+                &format!("{at}.leave_quotas"),
+                &node.leave_quotas,
+                Self::leave_quota,
             )),
             adherence: match &node.adherence {
                 Some(node) => it.one(format!("{at}.adherence"), node, Self::adherence_rules).wanted,
@@ -72,6 +79,7 @@ impl Lower {
                 })
             }),
             balance_ms_max: node.balance_max.as_ref().map(|it| self.span(at, "balance_max", it)),
+            spread_ms_max: self.span_or(at, "spread_max", node.spread_max.as_ref(), preset.spread_ms_max),
         }
     }
 
@@ -96,6 +104,37 @@ impl Lower {
             breaks,
             staff_group_ids: self.texts(&format!("{at}.staff_groups"), &node.staff_groups),
             work_rule_ids: self.texts(&format!("{at}.work_rules"), &node.work_rules),
+            gap_ms: self.span_or(at, "gap", node.gap.as_ref(), Millis::ZERO),
+            gap_after_ms: self.span_or(at, "gap_after", node.gap_after.as_ref(), Millis::ZERO),
+        }
+    }
+
+    fn leave_type(&mut self, at: &str, node: &schema::LeaveType) -> LeaveType {
+        let what = "a count of days: 0, 1, 2, …";
+        LeaveType {
+            leave_type_id: self.id(at, "id", &node.id),
+            name: self.text(at, "name", &node.name),
+            day_count: node.days.as_ref().map(|it| self.whole(at, "days", Some(it), what)),
+            calendar_days: node.calendar_days,
+            carried_day_count_max: self.whole(at, "carry_over_max", node.carry_over_max.as_ref(), what),
+            planners_only: node.planners_only,
+            outside_quota: node.outside_quota,
+        }
+    }
+
+    fn leave_quota(&mut self, at: &str, node: &schema::LeaveQuota) -> LeaveQuota {
+        let weekday = |(nth, node): (usize, &Text)| {
+            self.read(format!("{at}.weekdays[{nth}]"), node, 1, |text| {
+                let found = (1..).zip(scalars::WEEKDAYS).find(|it| it.1 == text);
+                found.map(|it| it.0).ok_or_else(|| format!("`{text}` is no weekday: expected `mon` to `sun`"))
+            })
+        };
+        LeaveQuota {
+            weekdays: node.weekdays.iter().enumerate().map(weekday).collect(),
+            agent_count_max: self.whole(at, "agents_max", Some(&node.agents_max), "a count: 0, 1, 2, …"),
+            staff_group_ids: self.texts(&format!("{at}.staff_groups"), &node.staff_groups),
+            first_date: self.optional_text(at, "first_day", node.first_day.as_ref()),
+            last_date: self.optional_text(at, "last_day", node.last_day.as_ref()),
         }
     }
 

@@ -1,9 +1,12 @@
-//! Writes work rules, shift templates and the rules of adherence. A preset is written as its values.
+//! Writes work rules, shift templates, leave and the rules of adherence. A preset is written as its values.
 
 use trunkline_directory_rules::span_text;
-use trunkline_model::facts::{AdherenceRules, BalancePeriod, BreakRule, Rostering, ShiftTemplate, WorkRules};
+use trunkline_model::facts::{
+    AdherenceRules, BalancePeriod, BreakRule, LeaveQuota, LeaveType, Rostering, ShiftTemplate, WorkRules,
+};
 
 use super::tree::{Map, span};
+use crate::scalars::WEEKDAYS;
 
 pub(super) fn rostering(it: &Rostering) -> Map {
     let (adherence, default) = (&it.adherence, AdherenceRules::default());
@@ -16,6 +19,8 @@ pub(super) fn rostering(it: &Rostering) -> Map {
     Map::default()
         .parts("work_rules", it.work_rules.iter().map(work_rules))
         .parts("shift_templates", it.shift_templates.iter().map(template))
+        .parts("leave_types", it.leave_types.iter().map(leave_type))
+        .parts("leave_quotas", it.leave_quotas.iter().map(leave_quota))
         .filled("adherence", adherence)
 }
 
@@ -25,6 +30,7 @@ fn work_rules(it: &WorkRules) -> Map {
     Map::default()
         .text("id", &it.work_rule_id)
         .span("day_max", it.day_ms_max, 0)
+        .span("spread_max", it.spread_ms_max, 0)
         // In hours, since 48 of them are no two days of work.
         .optional("week_max", (it.week_ms_max.0 != 0).then(|| span_text(it.week_ms_max)))
         .optional("overtime_max", it.overtime_ms_max.map(span_text))
@@ -44,7 +50,30 @@ fn template(it: &ShiftTemplate) -> Map {
         .text("starts", it.starts_text())
         .span("every", it.step_ms, 3_600_000)
         .text("length", span(it.length_ms))
+        .span("gap", it.gap_ms, 0)
+        .span("gap_after", it.gap_after_ms, 0)
         .texts("breaks", it.breaks.iter().map(|it| span(it.length_ms)))
         .texts("staff_groups", &it.staff_group_ids)
         .texts("work_rules", &it.work_rule_ids)
+}
+
+fn leave_type(it: &LeaveType) -> Map {
+    Map::default()
+        .text("id", &it.leave_type_id)
+        .text("name", &it.name)
+        // An allowance of zero is written, and none is not.
+        .count("days", it.day_count.map_or(-1, i64::from), -1)
+        .flag("calendar_days", it.calendar_days)
+        .count("carry_over_max", it.carried_day_count_max, 0)
+        .flag("planners_only", it.planners_only)
+        .flag("outside_quota", it.outside_quota)
+}
+
+fn leave_quota(it: &LeaveQuota) -> Map {
+    Map::default()
+        .number("agents_max", it.agent_count_max)
+        .texts("staff_groups", &it.staff_group_ids)
+        .nonempty("first_day", &it.first_date)
+        .nonempty("last_day", &it.last_date)
+        .texts("weekdays", it.weekdays.iter().map(|day| WEEKDAYS[(*day).clamp(1, 7) as usize - 1]))
 }

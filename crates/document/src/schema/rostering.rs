@@ -1,4 +1,4 @@
-//! The schema of work rules, shift templates and adherence.
+//! The schema of work rules, shift templates, leave and adherence.
 
 use serde_saphyr::Spanned;
 
@@ -12,6 +12,10 @@ parts! {
         work_rules: Vec<Spanned<WorkRules>> = NOTHING, "list";
         /// The shifts from which the solver chooses.
         shift_templates: Vec<Spanned<ShiftTemplate>> = NOTHING, "list, with at most 200 starts in all";
+        /// The kinds of [leave](configure/workforce.md#leave). An agent's request without one has the first that agents can ask for.
+        leave_types: Vec<Spanned<LeaveType>> = NOTHING, "list, at most 50";
+        /// How many agents may be on leave on a day. Of several that apply to it, the last counts.
+        leave_quotas: Vec<Spanned<LeaveQuota>> = NOTHING, "list, at most 1,000";
         /// How adherence is counted.
         adherence: Option<Spanned<AdherenceRules>> = NOTHING, "keys";
     }
@@ -24,6 +28,8 @@ parts! {
         preset: Option<Text> = NOTHING, "`germany`";
         /// The most work in a shift, without breaks.
         day_max: Option<Text> = NOTHING, "span";
+        /// The longest time from the start of a shift to its end, with breaks and the gap of a split shift.
+        spread_max: Option<Text> = NOTHING, "span";
         /// The most work in the shifts that start from Monday to Sunday.
         week_max: Option<Text> = NOTHING, "span";
         /// The most [overtime](configure/workforce.md#overtime-and-the-balance) in a week. `0s` allows none.
@@ -62,14 +68,50 @@ parts! {
         starts: Text = NEEDED, "`08:00` or `07:00-13:00`";
         /// The time between two starts.
         every: Option<Text> = "1h", "span";
-        /// The length with breaks.
+        /// The length with breaks and the gap.
         length: Text = NEEDED, "span, at most 24h";
+        /// Makes it a split shift: the time off duty between its two parts.
+        gap: Option<Text> = NOTHING, "span";
+        /// The length of the first part; needed with `gap`.
+        gap_after: Option<Text> = NOTHING, "span";
         /// The breaks, in order. Without it, those that the agent's work rules need.
         breaks: Vec<Text> = NOTHING, "list of spans";
         /// The staff groups that use it. Without it, all.
         staff_groups: Vec<Text> = NOTHING, "list of `stg_…`";
         /// Only agents with one of these work rules get it, such as part-timers. Without it, all.
         work_rules: Vec<Text> = NOTHING, "list of `wrk_…`";
+    }
+
+    /// A kind of leave.
+    LeaveType at "operator.rosters.leave_types[]" {
+        /// Its id.
+        id: Text = NEEDED, "`lvt_…`";
+        /// Its name for agents and planners.
+        name: Text = NEEDED, "text";
+        /// Each agent's allowance in a calendar year. Without it, no balance is kept.
+        days: Option<DocumentSchema> = NOTHING, "count, at most 366";
+        /// Whether every day of leave counts, and not only working days.
+        calendar_days: bool = "false", "`true` or `false`";
+        /// The most days that a year leaves to the next.
+        carry_over_max: Option<DocumentSchema> = "0", "count, at most 366";
+        /// Whether only planners record it.
+        planners_only: bool = "false", "`true` or `false`";
+        /// Whether it neither counts for a quota nor is limited by one.
+        outside_quota: bool = "false", "`true` or `false`";
+    }
+
+    /// The most agents of a staff group who are on leave on one day.
+    LeaveQuota at "operator.rosters.leave_quotas[]" {
+        /// That number; `0` allows no leave.
+        agents_max: DocumentSchema = NEEDED, "count";
+        /// The staff groups, each of which has this quota. Without it, all.
+        staff_groups: Vec<Text> = NOTHING, "list of `stg_…`";
+        /// The first day to which it applies.
+        first_day: Option<Text> = NOTHING, "`2027-07-01`";
+        /// The last day.
+        last_day: Option<Text> = NOTHING, "`2027-08-31`";
+        /// The weekdays to which it applies. Without it, all.
+        weekdays: Vec<Text> = NOTHING, "list of `mon` to `sun`";
     }
 
     /// How adherence is counted.
@@ -82,7 +124,7 @@ parts! {
         count_outside_shift: bool = "false", "`true` or `false`";
         /// The not-ready reasons that match a planned break. Without it, all but those of training.
         break_reasons: Vec<Text> = NOTHING, "list of text";
-        /// The not-ready reasons that match planned training. Without it, all but those of breaks.
+        /// The not-ready reasons that match planned training, meetings and coaching. Without it, all but those of breaks.
         training_reasons: Vec<Text> = NOTHING, "list of text";
     }
 }

@@ -6,7 +6,7 @@ use crate::facts::*;
 use crate::vocabulary::*;
 
 crate::canonical! {
-    checksum 522148
+    checksum 785045
     records {
         AdherenceRules { tolerance_ms, target_basis_points, outside_counted, break_reasons, training_reasons }
         Ageing { every_ms, by, most }
@@ -113,6 +113,8 @@ crate::canonical! {
             "accountant": (!accountant.is_empty()).then_some(accountant)
         }
         Lending { borrowers, service_level_basis_points, free_agent_count }
+        LeaveQuota { agent_count_max, staff_group_ids, first_date, last_date, weekdays }
+        LeaveType { leave_type_id, name, day_count, calendar_days, carried_day_count_max, planners_only, outside_quota }
         MailOauth { token_url, client_id, scope; authorize_url } + {
             "authorize_url": (!authorize_url.is_empty()).then_some(authorize_url)
         }
@@ -153,7 +155,10 @@ crate::canonical! {
         RetryDelays { busy_ms, unanswered_ms, machine_ms, declined_ms, abandoned_ms, connected_ms, failed_ms }
         Rewrite { from, to }
         Ring { at_once, one_more_every_ms, most }
-        Rostering { work_rules, shift_templates, adherence }
+        Rostering { work_rules, shift_templates, adherence; leave_types, leave_quotas } + {
+            "leave_types": (!leave_types.is_empty()).then_some(leave_types),
+            "leave_quotas": (!leave_quotas.is_empty()).then_some(leave_quotas)
+        }
         RuleSet {
             rule_set_id, title, source, review, regions, purposes, first_date, last_date, time_zones, hours, holidays,
             holiday_from_minute, holiday_to_minute, limits, modes, consent_modes, ring_ms_min, abandon_limit_basis_points,
@@ -170,8 +175,11 @@ crate::canonical! {
         Seller { seller_id, party, account, number_prefix }
         ServiceLevel { threshold_ms, short_ms, abandons, flow_outs, callbacks }
         Share { guaranteed_agent_count, quota_agent_count, agent_count_max, waiting_count_max }
-        ShiftTemplate { first_start_minute, last_start_minute, step_ms, length_ms, breaks, staff_group_ids; work_rule_ids } + {
-            "work_rule_ids": (!work_rule_ids.is_empty()).then_some(work_rule_ids)
+        ShiftTemplate {
+            first_start_minute, last_start_minute, step_ms, length_ms, breaks, staff_group_ids; work_rule_ids, gap_ms, gap_after_ms
+        } + {
+            "work_rule_ids": (!work_rule_ids.is_empty()).then_some(work_rule_ids),
+            "gap_ms": (gap_ms.0 != 0).then_some(gap_ms), "gap_after_ms": (gap_after_ms.0 != 0).then_some(gap_after_ms)
         }
         Site { site_id, name }
         SiteShare { site, percent }
@@ -227,8 +235,11 @@ crate::canonical! {
         }
         WorkRules {
             work_rule_id, day_ms_max, week_ms_max, rest_ms_min, work_day_count_max, off_day_count_min, weekend_count_max, breaks,
-            break_ms_min, stretch_ms_max; overtime_ms_max, balance_period, balance_ms_max
-        } + { "overtime_ms_max": overtime_ms_max, "balance_period": balance_period, "balance_ms_max": balance_ms_max }
+            break_ms_min, stretch_ms_max; overtime_ms_max, balance_period, balance_ms_max, spread_ms_max
+        } + {
+            "overtime_ms_max": overtime_ms_max, "balance_period": balance_period, "balance_ms_max": balance_ms_max,
+            "spread_ms_max": (spread_ms_max.0 != 0).then_some(spread_ms_max)
+        }
         WrapUpCode { code, meaning }
     }
     choices {

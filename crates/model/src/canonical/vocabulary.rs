@@ -14,8 +14,8 @@ macro_rules! as_written {
 as_written! {
     AgentId, CalendarId, CampaignId, CannedReplyId, CommandId, CompanyId, ContactId, ContractId, DeviceId, EventId, ExamId,
     FlowId, FormId, InboxId, ItemId, NodeId, OfferId, OperatorId, ProposalId, QueueId, RuleSetId, ScorecardId, ScriptId, SellerId,
-    SessionId, SiteId, SkillId, StaffGroupId, TeamId, TrialId, TrunkId, ViewId, WebhookId, InterpreterLineId, WorkRuleId, Currency, Key, SkillLevel,
-    Condition, Clause
+    SessionId, SiteId, SkillId, StaffGroupId, TeamId, TrialId, TrunkId, ViewId, WebhookId, InterpreterLineId, WorkRuleId, LeaveTypeId,
+    Currency, Key, SkillLevel, Condition, Clause
 }
 
 crate::canonical! {

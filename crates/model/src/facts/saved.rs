@@ -42,7 +42,7 @@ crate::saved_records! {
 }
 
 crate::saved_choices! {
-    PlannedKind { Break, Training }
+    PlannedKind { Break, Training, Meeting, Coaching, Gap, Leave }
     PatternDayKind { Any, Off, Window, Fixed }
     RequestStatus { Requested, Accepted, Approved, Declined, Withdrawn }
     ExcuseReason { Technical, OtherWork, Personal }

@@ -179,6 +179,8 @@ ids! {
     /// A telephone interpreting service.
     InterpreterLineId "itp";
     InvoiceId "inv";
+    /// A kind of leave, such as annual leave.
+    LeaveTypeId "lvt";
     /// A rated item: a function of the fact or segment it prices.
     ItemId "itm";
     /// A person on a list of a campaign.

@@ -76,7 +76,7 @@ pub(super) fn fields(fact: &DirectoryFact) -> Vec<Field> {
                 limit => format!("{} at most {}", it.reason, span_text(limit)),
             };
             let reasons: Vec<String> = it.not_ready_reasons.iter().map(reason).collect();
-            vec![
+            [
                 field("name", &it.name),
                 field("time_zone", &it.time_zone),
                 list("not_ready_reasons", &reasons),
@@ -91,15 +91,10 @@ pub(super) fn fields(fact: &DirectoryFact) -> Vec<Field> {
                 field("agent_names", if it.agents_unnamed { "hidden" } else { "shown" }),
                 list("sellers", &it.sellers.iter().map(parties::seller_text).collect::<Vec<_>>()),
                 field("callers_for_readers", if it.callers_shown { "shown" } else { "masked" }),
-                list(
-                    "work_rules",
-                    &it.rostering.work_rules.iter().map(rostering::rules_text).collect::<Vec<_>>(),
-                ),
-                list(
-                    "shift_templates",
-                    &it.rostering.shift_templates.iter().map(rostering::template_text).collect::<Vec<_>>(),
-                ),
-                field("adherence", rostering::adherence_text(&it.rostering.adherence)),
+            ]
+            .into_iter()
+            .chain(rostering::fields(&it.rostering))
+            .chain([
                 list("pay", &it.pay_rules.iter().map(tariff::pay_text).collect::<Vec<_>>()),
                 list("scorecards", &it.scorecards.iter().map(quality::scorecard_text).collect::<Vec<_>>()),
                 list("staff_groups", &it.staff_groups.iter().map(staffing::group_text).collect::<Vec<_>>()),
@@ -108,7 +103,8 @@ pub(super) fn fields(fact: &DirectoryFact) -> Vec<Field> {
                     &it.sites.iter().map(|it| format!("{} `{}`", it.site_id, it.name)).collect::<Vec<_>>(),
                 ),
                 field("alerts", alerts_text(&it.alerts)),
-            ]
+            ])
+            .collect()
         }
         DirectoryFact::CompanyDefined(it) => vec![
             field("name", &it.name),

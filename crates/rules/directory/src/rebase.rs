@@ -104,7 +104,11 @@ carry! {
         opt_out_prompt, keep_free_count, line_count_max, per_second_count_max, waiting_count_max, flow_id, inbox_id, subject, text,
         machine_prompt, machine_detection_off, caller_id_pool(each, |it| it.number.clone()),
     }
-    Rostering { work_rules(each, |it| it.work_rule_id.clone()), shift_templates, adherence }
+    Rostering {
+        shift_templates, adherence, leave_quotas,
+        work_rules(each, |it| it.work_rule_id.clone()),
+        leave_types(each, |it| it.leave_type_id.clone()),
+    }
     Skill { skill_id, name }
     Team { team_id, name }
     Prompt { name, title, music, audio, text, language, voice }

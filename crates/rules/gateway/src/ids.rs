@@ -44,8 +44,8 @@ const COMPANY_RECORDS: &[&str] = &[
 ];
 /// These count only without a role: the gateway does not check them.
 #[rustfmt::skip]
-const UNOWNED: [&str; 11] =
-    ["caller", "command", "external", "instance", "node", "rule_set", "scorecard", "seller", "site", "trunk", "view"];
+const UNOWNED: [&str; 12] =
+    ["caller", "command", "external", "instance", "leave_type", "node", "rule_set", "scorecard", "seller", "site", "trunk", "view"];
 
 impl IdKind {
     /// Whether a field has ids, by its name.

@@ -1,7 +1,8 @@
-//! Converts work rules, shift templates and the rules of adherence.
+//! Converts work rules, shift templates, leave and the rules of adherence.
 
 use trunkline_model::facts::{
-    AdherenceRules, BalancePeriod, BreakRule, Rostering, ShiftTemplate, TemplateBreak, WorkRules,
+    AdherenceRules, BalancePeriod, BreakRule, LeaveQuota, LeaveType, Rostering, ShiftTemplate, TemplateBreak,
+    WorkRules,
 };
 
 use crate::convert::{DecodeError, Field, WireEnum};
@@ -16,6 +17,8 @@ impl Field for Rostering {
             work_rules: self.work_rules.to_wire(),
             shift_templates: self.shift_templates.to_wire(),
             adherence: self.adherence.to_wire(),
+            leave_types: self.leave_types.to_wire(),
+            leave_quotas: self.leave_quotas.to_wire(),
         })
     }
 
@@ -25,6 +28,8 @@ impl Field for Rostering {
             work_rules: Field::from_wire(wire.work_rules, "Rostering.work_rules")?,
             shift_templates: Field::from_wire(wire.shift_templates, "Rostering.shift_templates")?,
             adherence: Field::from_wire(wire.adherence, "Rostering.adherence")?,
+            leave_types: Field::from_wire(wire.leave_types, "Rostering.leave_types")?,
+            leave_quotas: Field::from_wire(wire.leave_quotas, "Rostering.leave_quotas")?,
         })
     }
 }
@@ -54,7 +59,8 @@ message!(WorkRules {
     stretch_ms_max,
     overtime_ms_max,
     balance_period,
-    balance_ms_max
+    balance_ms_max,
+    spread_ms_max
 });
 values!(BalancePeriod as wire::BalancePeriod [Month, Quarter, HalfYear, Year]);
 repeated!(WorkRules);
@@ -67,7 +73,9 @@ message!(ShiftTemplate {
     length_ms,
     breaks,
     staff_group_ids,
-    work_rule_ids
+    work_rule_ids,
+    gap_ms,
+    gap_after_ms
 });
 repeated!(ShiftTemplate);
 message!(TemplateBreak { length_ms });
@@ -79,3 +87,15 @@ message!(AdherenceRules {
     break_reasons,
     training_reasons
 });
+message!(LeaveType {
+    leave_type_id,
+    name,
+    day_count,
+    calendar_days,
+    carried_day_count_max,
+    planners_only,
+    outside_quota
+});
+repeated!(LeaveType);
+message!(LeaveQuota { agent_count_max, staff_group_ids, first_date, last_date, weekdays });
+repeated!(LeaveQuota);

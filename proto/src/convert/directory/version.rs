@@ -3,7 +3,7 @@
 use trunkline_model::facts::calendar::parse_date;
 use trunkline_model::facts::{
     Activity, AlertThresholds, ApprovalScope, DefinitionKind, DirectoryFact, Measure, Price, PricedPer, Role,
-    Tariff, Trunk, WorkRules, WrapUpMode,
+    Rostering, Tariff, Trunk, WorkRules, WrapUpMode,
 };
 use trunkline_model::vocabulary::{
     AlertKind, Channel, LEVEL_MAX, Millis, QueuePlan, RecordingRule, Share, SkillLevel, StepAction, Term,
@@ -60,6 +60,7 @@ use crate::convert::quality::has_choices_or_guidance;
 /// Version 37: companies consent to drafts by a language model; an older directory would drop the consent.
 /// Version 38: work rules limit overtime and keep a balance of hours; an older directory would drop both.
 /// Version 39: shift templates are for some work rules; an older reader would give them to all agents.
+/// Version 40: leave has types and quotas, and shifts are split; an older reader would apply no limit, and plan work in the gap.
 pub(super) fn version_of(fact: &DirectoryFact) -> u32 {
     let below = |skill: &SkillLevel| skill.level < LEVEL_MAX;
     let plain_trunk =
@@ -71,7 +72,14 @@ pub(super) fn version_of(fact: &DirectoryFact) -> u32 {
     let of_bots = |it: &Price| it.measure == Measure::BotTime || it.activities.contains(&Activity::Bot);
     let of_interpreters = |it: &Price| it.measure == Measure::InterpreterTime;
     let of_overtime = |it: &WorkRules| it.overtime_ms_max.is_some() || it.balance_period.is_some();
+    let has_leave_or_gaps = |it: &Rostering| {
+        !(it.leave_types.is_empty() && it.leave_quotas.is_empty())
+            || it.work_rules.iter().any(|it| it.spread_ms_max != Millis::ZERO)
+            || it.shift_templates.iter().any(|it| it.gap_ms != Millis::ZERO)
+    };
     match fact {
+        DirectoryFact::OperatorDefined(it) if has_leave_or_gaps(&it.rostering) => 40,
+        DirectoryFact::ChangeProposed(it) if it.facts.iter().any(|it| version_of(it) == 40) => 40,
         DirectoryFact::OperatorDefined(it)
             if it.rostering.shift_templates.iter().any(|it| !it.work_rule_ids.is_empty()) =>
         {

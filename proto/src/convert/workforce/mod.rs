@@ -10,12 +10,12 @@ use super::{DecodeError, Field, WireEnum};
 use crate::workforce::v1 as wire;
 
 facts! {
-    WorkforceFact as workforce_fact, body Workforce, schema version 3 by version_of;
+    WorkforceFact as workforce_fact, body Workforce, schema version 4 by version_of;
     RosterDrafted { staff_group_id, week, shifts, seed_number, move_count, author }
     ShiftsChanged { staff_group_id, week, published, removed, added, author }
     RosterPublished { staff_group_id, week, author }
     DraftDiscarded { staff_group_id, week, author }
-    AbsenceRequested { absence_id, agent_id, author | from as from_ms, to as to_ms }
+    AbsenceRequested { absence_id, agent_id, leave_type_id, part_day, author | from as from_ms, to as to_ms }
     AbsenceDecided { absence_id, status, author }
     SwapRequested { swap_id, given, other_agent_id, taken, author }
     ShiftOffered { swap_id, staff_group_id, shift, author }
@@ -24,6 +24,7 @@ facts! {
     CalendarFeedChanged { agent_id, token_digest }
     WorkPatternSet { agent_id, pattern, author }
     PreferencesSet { agent_id, days, author }
+    LeaveAllowanceSet { agent_id, leave_type_id, year_number, day_hundredths, recurring, author }
     ForecastAdjusted { adjustment }
     AdjustmentWithdrawn { adjustment_id, author }
     IntervalsStaged { import_id, company_id, days }
@@ -32,7 +33,21 @@ facts! {
 }
 
 fn version_of(fact: &WorkforceFact) -> u32 {
+    let new_kind = |it: &Shift| {
+        it.activities.iter().any(|it| !matches!(it.kind, PlannedKind::Break | PlannedKind::Training))
+    };
     match fact {
+        WorkforceFact::LeaveAllowanceSet { .. }
+        | WorkforceFact::AbsenceRequested { leave_type_id: Some(_), .. }
+        | WorkforceFact::AbsenceRequested { part_day: true, .. } => 4,
+        WorkforceFact::RosterDrafted { shifts, .. } if shifts.iter().any(new_kind) => 4,
+        WorkforceFact::ShiftsChanged { removed, added, .. } if removed.iter().chain(added).any(new_kind) => 4,
+        WorkforceFact::SwapRequested { given, taken, .. }
+            if new_kind(given) || taken.iter().any(new_kind) =>
+        {
+            4
+        }
+        WorkforceFact::ShiftOffered { shift, .. } if new_kind(shift) => 4,
         WorkforceFact::WorkPatternSet { .. } | WorkforceFact::PreferencesSet { .. } => 3,
         WorkforceFact::IntervalsStaged { .. }
         | WorkforceFact::IntervalsImported { .. }
@@ -49,7 +64,7 @@ message!(WorkPattern { first_date, since_date, days });
 message!(PatternDay { kind, start_minute, end_minute });
 repeated!(PatternDay);
 values!(PatternDayKind as wire::PatternDayKind [Any, Off, Window, Fixed]);
-values!(PlannedKind as wire::PlannedKind [Break, Training]);
+values!(PlannedKind as wire::PlannedKind [Break, Training, Meeting, Coaching, Gap, Leave]);
 values!(RequestStatus as wire::RequestStatus [Requested, Accepted, Approved, Declined, Withdrawn]);
 values!(ExcuseReason as wire::ExcuseReason [Technical, OtherWork, Personal]);
 
@@ -134,6 +149,11 @@ pub fn request_status_number(status: RequestStatus) -> i32 {
 /// The reason of a wire number; `None` when it is unspecified or unknown.
 pub fn excuse_reason(number: i32) -> Option<ExcuseReason> {
     WireEnum::from_number(number, "reason").ok()
+}
+
+/// The kind of a wire number; `None` when it is unspecified or unknown.
+pub fn planned_kind(number: i32) -> Option<PlannedKind> {
+    WireEnum::from_number(number, "kind").ok()
 }
 
 pub fn work_patterns(patterns: &[WorkPattern]) -> Vec<wire::WorkPattern> {

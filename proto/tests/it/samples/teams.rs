@@ -1,8 +1,9 @@
 //! Teams, limited supervisors, alert thresholds, uploads, secrets and saved views.
 
 use trunkline_model::facts::{
-    Agent, AlertThresholds, AudioSamples, BalancePeriod, Company, DirectoryFact, Lending, Operator, Person,
-    Prompt, Role, Rostering, SavedView, ShiftTemplate, Site, StaffGroup, Team, WorkRules,
+    Agent, AlertThresholds, AudioSamples, BalancePeriod, Company, DirectoryFact, LeaveQuota, LeaveType,
+    Lending, Operator, Person, Prompt, Role, Rostering, SavedView, ShiftTemplate, Site, StaffGroup, Team,
+    WorkRules,
 };
 use trunkline_model::samples;
 use trunkline_model::vocabulary::Millis;
@@ -101,6 +102,49 @@ pub fn teams() -> Vec<Sample<DirectoryFact>> {
                         breaks: Vec::new(),
                         staff_group_ids: Vec::new(),
                         work_rule_ids: vec![id("wrk_students")],
+                        gap_ms: Millis::ZERO,
+                        gap_after_ms: Millis::ZERO,
+                    }],
+                    ..Rostering::default()
+                },
+                ..samples::operator()
+            }),
+            "operator opr_northwind defined, months in Europe/Berlin",
+        ),
+        (
+            "leave",
+            DirectoryFact::OperatorDefined(Operator {
+                rostering: Rostering {
+                    work_rules: vec![WorkRules {
+                        spread_ms_max: Millis(43_200_000),
+                        ..WorkRules::unlimited(id("wrk_split"))
+                    }],
+                    shift_templates: vec![ShiftTemplate {
+                        first_start_minute: 480,
+                        last_start_minute: 480,
+                        step_ms: Millis(3_600_000),
+                        length_ms: Millis(43_200_000),
+                        breaks: Vec::new(),
+                        staff_group_ids: Vec::new(),
+                        work_rule_ids: Vec::new(),
+                        gap_ms: Millis(14_400_000),
+                        gap_after_ms: Millis(10_800_000),
+                    }],
+                    leave_types: vec![LeaveType {
+                        leave_type_id: id("lvt_annual"),
+                        name: "Annual leave".to_owned(),
+                        day_count: Some(28),
+                        calendar_days: true,
+                        carried_day_count_max: 5,
+                        planners_only: true,
+                        outside_quota: true,
+                    }],
+                    leave_quotas: vec![LeaveQuota {
+                        agent_count_max: 3,
+                        staff_group_ids: vec![id("stg_travel")],
+                        first_date: "2026-07-01".to_owned(),
+                        last_date: "2026-08-31".to_owned(),
+                        weekdays: vec![1, 5],
                     }],
                     ..Rostering::default()
                 },

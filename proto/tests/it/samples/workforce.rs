@@ -126,6 +126,8 @@ pub fn workforce() -> Vec<Sample<Fact>> {
         (
             "",
             Fact::AbsenceRequested {
+                leave_type_id: None,
+                part_day: false,
                 absence_id: id("abs_one"),
                 agent_id: id("agt_anna"),
                 from: NOON,
@@ -133,6 +135,48 @@ pub fn workforce() -> Vec<Sample<Fact>> {
                 author: author(),
             },
             "requested for agt_anna from 2026-03-02T12:00:00.000Z to 2026-03-02T13:00:00.000Z",
+        ),
+        (
+            "part",
+            Fact::AbsenceRequested {
+                absence_id: id("abs_one"),
+                agent_id: id("agt_anna"),
+                from: NOON,
+                to: ONE,
+                leave_type_id: Some(id("lvt_annual")),
+                part_day: true,
+                author: author(),
+            },
+            "requested for agt_anna from 2026-03-02T12:00:00.000Z to 2026-03-02T13:00:00.000Z",
+        ),
+        (
+            "",
+            Fact::LeaveAllowanceSet {
+                agent_id: id("agt_anna"),
+                leave_type_id: id("lvt_annual"),
+                year_number: 2026,
+                day_hundredths: Some(1_250),
+                recurring: true,
+                author: author(),
+            },
+            "allowance of lvt_annual set for 2026",
+        ),
+        (
+            "split",
+            Fact::ShiftsChanged {
+                staff_group_id: id("stg_travel"),
+                week: week(),
+                published: false,
+                removed: Vec::new(),
+                added: [PlannedKind::Meeting, PlannedKind::Coaching, PlannedKind::Gap, PlannedKind::Leave]
+                    .map(|kind| Shift {
+                        activities: vec![PlannedActivity { kind, ..shift("agt_anna").activities[0] }],
+                        ..shift("agt_anna")
+                    })
+                    .into(),
+                author: author(),
+            },
+            "draft of 2026-03-02 changed: 0 removed, 4 added",
         ),
         (
             "",

@@ -34,8 +34,10 @@ operator:
     - { id: scd_late, title: Late, teams: [tem_late], evaluations_min: 2, bonus: 300 EUR,
         parts: [{ metric: quality, floor: 70 %, target: 90.5 % }, { metric: results, weight: 10, floor: 30, target: 50, wrap_up_codes: [sold] }] }
   rosters:
-    work_rules: [{ id: wrk_germany, preset: germany, days_off_min: 2, weekends_max: 3, overtime_max: 0s, balance_period: half_year, balance_max: 48h }]
-    shift_templates: [{ starts: 07:00-09:00, every: 30m, length: 8h45m, breaks: [15m, 30m], staff_groups: [stg_bank], work_rules: [wrk_germany] }]
+    work_rules: [{ id: wrk_germany, preset: germany, days_off_min: 2, weekends_max: 3, overtime_max: 0s, balance_period: half_year, balance_max: 48h, spread_max: 12h }]
+    shift_templates: [{ starts: 07:00-09:00, every: 30m, length: 10h45m, gap: 2h, gap_after: 4h, breaks: [15m, 30m], staff_groups: [stg_bank], work_rules: [wrk_germany] }]
+    leave_types: [{ id: lvt_annual, name: Annual leave, days: 28, calendar_days: true, carry_over_max: 5, planners_only: true, outside_quota: true }]
+    leave_quotas: [{ agents_max: 0, staff_groups: [stg_bank], first_day: 2026-07-01, last_day: 2026-08-31, weekdays: [mon, fri] }]
     adherence: { tolerance: 2m, target: 92 %, count_outside_shift: true, break_reasons: [lunch], training_reasons: [coaching] }
   staff_groups:
     - { id: stg_bank, name: Bank, queues: [que_loans], teams: [tem_late], calendar: cal_bank, service_level: 85 %, occupancy_max: 90 %,

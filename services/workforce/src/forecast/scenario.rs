@@ -111,7 +111,7 @@ impl Changes {
             let Some(agent) = self.agents.get(&shift.agent_id) else { continue };
             let rostered = agents.entry(&shift.agent_id).or_insert_with(|| agent.clone());
             rostered.on_queue.extend(shift.on_queue().filter_map(|(from, to)| cut(from, to)));
-            let activities = shift.activities.iter();
+            let activities = shift.activities.iter().filter(|it| !it.kind.is_off_duty());
             rostered.off_queue.extend(
                 activities.filter_map(|it| Some((cut(it.from, it.to)?, it.kind == PlannedKind::Break))),
             );

@@ -210,7 +210,11 @@ fn states(planned: Planned, actual: Option<&Actual>) -> (i32, i32) {
         Planned::OnQueue => AdherenceState::OnQueue,
         Planned::Activity(PlannedKind::Break) => AdherenceState::Break,
         Planned::Activity(PlannedKind::Training) => AdherenceState::Training,
-        Planned::Overrun | Planned::Off => AdherenceState::Off,
+        Planned::Activity(PlannedKind::Meeting) => AdherenceState::Meeting,
+        Planned::Activity(PlannedKind::Coaching) => AdherenceState::Coaching,
+        Planned::Activity(PlannedKind::Gap | PlannedKind::Leave) | Planned::Overrun | Planned::Off => {
+            AdherenceState::Off
+        }
     };
     let actual = match actual {
         Some(Actual::Engaged | Actual::Idle) => AdherenceState::OnQueue,

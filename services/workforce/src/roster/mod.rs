@@ -1,6 +1,7 @@
 //! The gRPC services of rosters, requests and adherence.
 
 mod adherence;
+mod leave;
 mod requests;
 mod sheets;
 mod solver;
@@ -66,6 +67,22 @@ impl RosterApi {
             .await
     }
 
+    /// As [`RosterApi::decide`], with an answer.
+    async fn decide_and_answer<T: Send + 'static>(
+        &self,
+        decide: impl FnOnce(&Planner<'_>) -> Result<(WorkforceFact, T), Rejection> + Send + 'static,
+    ) -> Result<T, Status> {
+        let (sender, answer) = tokio::sync::oneshot::channel();
+        self.decide(move |planner| {
+            let (fact, answer) = decide(planner)?;
+            // The receiver is gone only when the request was cancelled.
+            let _ = sender.send(answer);
+            Ok(vec![fact])
+        })
+        .await?;
+        answer.await.map_err(|_| Status::internal("the decision gave no answer"))
+    }
+
     fn week(&self, staff_group_id: &str, date: &str) -> Result<Week, Status> {
         let staff_group_id = id(staff_group_id)?;
         self.context.read(|rows, directory, now| {
@@ -113,11 +130,14 @@ fn refused(rejection: Rejection) -> Status {
         Rejection::UnknownStaffGroup(_) => (RejectionKind::NotFound, "UNKNOWN_STAFF_GROUP"),
         Rejection::UnknownAgent(_) => (RejectionKind::NotFound, "UNKNOWN_AGENT"),
         Rejection::UnknownQueue(_) => (RejectionKind::NotFound, "UNKNOWN_QUEUE"),
+        Rejection::UnknownLeaveType(_) => (RejectionKind::NotFound, "UNKNOWN_LEAVE_TYPE"),
         Rejection::UnknownRequest => (RejectionKind::NotFound, "UNKNOWN_REQUEST"),
         Rejection::Malformed(_) => (RejectionKind::InvalidArgument, "MALFORMED_ROSTER"),
         Rejection::ShiftGone(_) => (RejectionKind::Conflict, "SHIFT_GONE"),
         Rejection::NoDraft => (RejectionKind::FailedPrecondition, "NO_DRAFT"),
-        Rejection::RulesBroken(_) => (RejectionKind::FailedPrecondition, "RULES_BROKEN"),
+        Rejection::RulesBroken(_) | Rejection::LimitsExceeded(_) => {
+            (RejectionKind::FailedPrecondition, "RULES_BROKEN")
+        }
         Rejection::NotPossible(_) => (RejectionKind::FailedPrecondition, "NOT_POSSIBLE"),
         Rejection::Unsolvable(_) => (RejectionKind::FailedPrecondition, "UNSOLVABLE"),
     };

@@ -3,20 +3,24 @@
 use std::collections::BTreeMap;
 
 use sha2::{Digest, Sha256};
-use tonic::{Request, Response, Status};
+use tonic::{Request, Response};
 use trunkline_model::facts::workforce::{RequestStatus, WorkforceFact};
-use trunkline_model::vocabulary::{AbsenceId, AgentId, Millis, StaffGroupId, SwapId, Timestamp};
+use trunkline_model::vocabulary::{AgentId, Millis, StaffGroupId, SwapId, Timestamp};
 use trunkline_proto::convert::workforce::{pattern_days, shifts, work_patterns};
 use trunkline_runtime::paging::{PageSizes, Pager};
 use trunkline_workforce_api::v1 as wire;
 use trunkline_workforce_api::v1::shift_request_service_server::ShiftRequestService;
-use trunkline_workforce_rules::roster::{DAY, Planner, Rejection, RequestId, SwapTerms, Week, calendar};
+use trunkline_workforce_rules::roster::{
+    DAY, LeaveOrigin, Planner, Rejection, RequestId, SwapTerms, Verdict, Week, calendar,
+};
 
-use super::{RosterApi, instant, read_days, refused, views};
+use super::{RosterApi, instant, leave, read_days, refused, views};
 use crate::api::{Answer, id};
 
 /// How far ahead an agent's shifts are listed.
 const AHEAD: Millis = Millis(63 * DAY.0);
+/// How long a request for leave that is over stays in the list. It holds its days until it is decided.
+const OVERDUE: Millis = Millis(366 * DAY.0);
 /// The most weeks of a list of requests for which the cover is computed.
 const WEEK_COUNT_MAX: usize = 6;
 
@@ -53,8 +57,7 @@ impl ShiftRequestService for RosterApi {
         &self,
         request: Request<wire::RequestLeaveRequest>,
     ) -> Answer<wire::RequestLeaveResponse> {
-        let wire::RequestLeaveRequest { agent_id, first_date, last_date, author } = request.into_inner();
-        let request_id = self.add_leave(&agent_id, [first_date, last_date], false, author).await?;
+        let request_id = self.add_leave(request.into_inner(), LeaveOrigin::Agent).await?;
         Ok(Response::new(wire::RequestLeaveResponse { request_id }))
     }
 
@@ -62,9 +65,61 @@ impl ShiftRequestService for RosterApi {
         &self,
         request: Request<wire::RecordAbsenceRequest>,
     ) -> Answer<wire::RecordAbsenceResponse> {
-        let wire::RecordAbsenceRequest { agent_id, first_date, last_date, author } = request.into_inner();
-        let request_id = self.add_leave(&agent_id, [first_date, last_date], true, author).await?;
+        let wire::RecordAbsenceRequest {
+            agent_id,
+            first_date,
+            last_date,
+            author,
+            leave_type_id,
+            part_day,
+            limits_ignored,
+        } = request.into_inner();
+        let request =
+            wire::RequestLeaveRequest { agent_id, first_date, last_date, author, leave_type_id, part_day };
+        let request_id = self.add_leave(request, LeaveOrigin::Planner(leave::limits(limits_ignored))).await?;
         Ok(Response::new(wire::RecordAbsenceResponse { request_id }))
+    }
+
+    async fn get_agent_leave(
+        &self,
+        request: Request<wire::GetAgentLeaveRequest>,
+    ) -> Answer<wire::GetAgentLeaveResponse> {
+        let (agent_id, year_number) =
+            (id::<AgentId>(&request.get_ref().agent_id)?, request.get_ref().year_number);
+        let view = self.read(move |planner| {
+            known(planner, &agent_id)?;
+            Ok(leave::agent_year(planner, &agent_id, planner.year(year_number)?))
+        });
+        view.await.map(Response::new)
+    }
+
+    async fn get_leave_calendar(
+        &self,
+        request: Request<wire::GetLeaveCalendarRequest>,
+    ) -> Answer<wire::GetLeaveCalendarResponse> {
+        let wire::GetLeaveCalendarRequest { staff_group_id, month } = request.into_inner();
+        let staff_group_id: StaffGroupId = id(&staff_group_id)?;
+        self.read(move |planner| leave::calendar(planner, &staff_group_id, &month)).await.map(Response::new)
+    }
+
+    async fn set_leave_allowance(
+        &self,
+        request: Request<wire::SetLeaveAllowanceRequest>,
+    ) -> Answer<wire::SetLeaveAllowanceResponse> {
+        let wire::SetLeaveAllowanceRequest {
+            agent_id,
+            leave_type_id,
+            year_number,
+            day_hundredths,
+            recurring,
+            author,
+        } = request.into_inner();
+        let ids = (id(&agent_id)?, id(&leave_type_id)?);
+        self.decide(move |planner| {
+            Ok(vec![planner.set_allowance(ids, year_number, day_hundredths, recurring, author)?])
+        })
+        .await?;
+        Ok(Response::new(wire::SetLeaveAllowanceResponse {}))
     }
 
     async fn request_swap(
@@ -100,10 +155,13 @@ impl ShiftRequestService for RosterApi {
         &self,
         request: Request<wire::DecideShiftRequestRequest>,
     ) -> Answer<wire::DecideShiftRequestResponse> {
-        let wire::DecideShiftRequestRequest { agent_id, request_id, approved, author } = request.into_inner();
+        let wire::DecideShiftRequestRequest { agent_id, request_id, approved, author, limits_ignored } =
+            request.into_inner();
+        let verdict =
+            if approved { Verdict::Approved(leave::limits(limits_ignored)) } else { Verdict::Declined };
         let (agent_id, request_id): (AgentId, RequestId) =
             (id(&agent_id)?, request_id.parse().map_err(refused)?);
-        self.decide(move |planner| planner.decide(&agent_id, &request_id, approved, &author)).await?;
+        self.decide(move |planner| planner.decide(&agent_id, &request_id, verdict, &author)).await?;
         Ok(Response::new(wire::DecideShiftRequestResponse {}))
     }
 
@@ -177,24 +235,6 @@ impl ShiftRequestService for RosterApi {
     }
 }
 
-impl RosterApi {
-    async fn add_leave(
-        &self,
-        agent_id: &str,
-        [first, last]: [String; 2],
-        approved: bool,
-        author: String,
-    ) -> Result<String, Status> {
-        let (agent_id, absence_id) = (id::<AgentId>(agent_id)?, self.mint(AbsenceId::from_name)?);
-        let request_id = absence_id.to_string();
-        self.decide(move |planner| {
-            planner.request_leave(absence_id, &agent_id, [&first, &last], approved, &author)
-        })
-        .await?;
-        Ok(request_id)
-    }
-}
-
 fn known(planner: &Planner<'_>, agent_id: &AgentId) -> Result<(), Rejection> {
     planner
         .directory
@@ -210,11 +250,11 @@ fn digest(token: &str) -> String {
 fn agent_view(planner: &Planner<'_>, agent_id: &AgentId) -> Result<wire::ListAgentShiftsResponse, Rejection> {
     known(planner, agent_id)?;
     let (rosters, today) = (&planner.rosters, planner.today_and_month().0);
-    let (leave, swaps) = (rosters.absences_after(agent_id, today), rosters.swaps_after(today));
+    let (leave, swaps) = (rosters.leave_after(agent_id, today), rosters.swaps_after(today));
     let swaps = swaps
         .iter()
         .filter(|(_, it)| it.terms.shift().agent_id == *agent_id || it.terms.addressee() == agent_id);
-    let leave = leave.iter().map(|(absence_id, it)| views::leave(planner, absence_id, it));
+    let leave = leave.iter().map(|it| views::leave(planner, it));
     let mut requests: Vec<_> =
         leave.chain(swaps.map(|(swap_id, it)| views::swap(planner, swap_id, it, Some(agent_id)))).collect();
     requests.sort_by_key(|it| it.from_ms);
@@ -242,12 +282,11 @@ fn open_requests(
     let mut members = planner.members(&planner.week_at(staff_group_id, planner.now)?);
     members.retain(|it| only.is_empty() || it.as_str() == only);
     let (mut requests, mut weeks) = (Vec::new(), BTreeMap::new());
-    let leave: BTreeMap<_, _> =
-        members.iter().flat_map(|it| planner.rosters.absences_after(it, planner.now)).collect();
-    for (absence_id, it) in &leave {
-        if it.status == RequestStatus::Requested {
-            requests.push(views::leave(planner, absence_id, it));
-            for version in planner.rosters.shifts_in(it) {
+    for it in members.iter().flat_map(|it| planner.rosters.leave_after(it, planner.now - OVERDUE)) {
+        if it.absence.status == RequestStatus::Requested {
+            let violations = views::violations(planner.leave_violations(&it.absence_id, &it.absence));
+            requests.push(wire::ShiftRequest { violations, ..views::leave(planner, it) });
+            for version in planner.rosters.shifts_in(&it.absence).filter(|it| planner.now < it.shift.to) {
                 let week = planner.week_at(staff_group_id, version.shift.from)?;
                 weeks.insert(week.midnight(0), week);
             }

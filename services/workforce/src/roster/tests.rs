@@ -15,7 +15,13 @@ async fn requested_leave_is_listed_and_cannot_be_requested_again_on_an_empty_dis
     let mut cluster = TestCluster::new([DirectoryFact::AgentDefined(samples::agent("anna"))]);
     let [agent_id, first_date, last_date, author] =
         ["agt_anna", "2027-02-01", "2027-02-05", "anna"].map(String::from);
-    let leave = RequestLeaveRequest { agent_id: agent_id.clone(), first_date, last_date, author };
+    let leave = RequestLeaveRequest {
+        agent_id: agent_id.clone(),
+        first_date,
+        last_date,
+        author,
+        ..Default::default()
+    };
     let api = RosterApi { context: Context(cluster.start(Workforce::new).await), runs: Default::default() };
     let request_id = api.request_leave(Request::new(leave.clone())).await.unwrap().into_inner().request_id;
 

@@ -1,11 +1,11 @@
 //! The wire form of what planners and agents see.
 
-use trunkline_model::facts::workforce::Shift;
-use trunkline_model::vocabulary::{AbsenceId, AgentId, SwapId};
+use trunkline_model::facts::workforce::{RequestStatus, Shift};
+use trunkline_model::vocabulary::{AgentId, SwapId};
 use trunkline_proto::convert::workforce::{pattern_days, request_status_number};
 use trunkline_workforce_api::v1 as wire;
 use trunkline_workforce_rules::roster::{
-    Absence, AgentFit, Cover, Need, Planner, Rule, Shortfall, Swap, SwapTerms, Violation, Week,
+    AgentFit, Cover, Leave, Need, Planner, Rule, Shortfall, Swap, SwapTerms, Violation, Week,
 };
 use trunkline_workforce_rules::skills::{PlannedSkill, SkillMap};
 
@@ -31,6 +31,9 @@ fn rule(rule: Rule) -> i32 {
         Rule::Membership => Wire::Membership,
         Rule::Templates => Wire::Templates,
         Rule::Skills => Wire::Skills,
+        Rule::Spread => Wire::Spread,
+        Rule::LeaveBalance => Wire::LeaveBalance,
+        Rule::LeaveQuota => Wire::LeaveQuota,
     };
     rule.into()
 }
@@ -123,7 +126,10 @@ pub(super) fn colleague(planner: &Planner<'_>, agent_id: &AgentId, shift: Option
     wire::Colleague { agent_id: agent_id.to_string(), name: name(planner, agent_id), from_ms, to_ms }
 }
 
-pub(super) fn leave(planner: &Planner<'_>, absence_id: &AbsenceId, it: &Absence) -> wire::ShiftRequest {
+pub(super) fn leave(planner: &Planner<'_>, leave: &Leave) -> wire::ShiftRequest {
+    let (absence_id, it) = (&leave.absence_id, &leave.absence);
+    let leave_type_id = it.leave_type_id.as_ref().map(ToString::to_string).unwrap_or_default();
+    let counts = matches!(it.status, RequestStatus::Requested | RequestStatus::Approved);
     wire::ShiftRequest {
         request_id: absence_id.to_string(),
         kind: wire::ShiftRequestKind::Leave.into(),
@@ -132,6 +138,10 @@ pub(super) fn leave(planner: &Planner<'_>, absence_id: &AbsenceId, it: &Absence)
         agent_name: name(planner, &it.agent_id),
         from_ms: it.from.0,
         to_ms: it.to.0,
+        leave_type_name: planner.leave_type(it).map_or(&leave_type_id, |it| &it.name).clone(),
+        leave_type_id,
+        part_day: it.part_day,
+        day_hundredths: if counts { planner.day_hundredths(absence_id, it) } else { 0 },
         ..wire::ShiftRequest::default()
     }
 }

@@ -4,14 +4,16 @@ use futures::stream::{Iter, iter};
 use tonic::{Request, Response, Status};
 
 use trunkline_model::facts::workforce::{RequestStatus, WorkforceFact};
-use trunkline_model::vocabulary::{AgentId, QueueId, StaffGroupId, SwapId};
-use trunkline_proto::convert::workforce::{read_shifts, shifts};
+use trunkline_model::vocabulary::{AgentId, Millis, QueueId, StaffGroupId, SwapId};
+use trunkline_proto::convert::workforce::{planned_kind, read_shifts, shifts};
 use trunkline_runtime::paging::{PageSizes, Pager};
 
 use trunkline_workforce_api::v1 as wire;
 use trunkline_workforce_api::v1::roster_service_server::RosterService;
 use trunkline_workforce_rules::roster::sheet;
-use trunkline_workforce_rules::roster::{Candidate, Need, Planner, Rejection, Week};
+use trunkline_workforce_rules::roster::{
+    ActivityRequest, Attendance, Candidate, Need, Planner, Rejection, Week,
+};
 
 use super::{RosterApi, instant, read_days, sheets, views};
 use crate::api::{Answer, blocking, id, invalid, optional_id};
@@ -53,6 +55,38 @@ impl RosterService for RosterApi {
         let (removed, added, changed) = (removed?, added?, week.clone());
         self.decide(move |planner| Ok(vec![planner.change(&changed, &removed, added, author)?])).await?;
         Ok(Response::new(wire::ChangeShiftsResponse { violations: self.draft_violations(week).await? }))
+    }
+
+    async fn plan_activity(
+        &self,
+        request: Request<wire::PlanActivityRequest>,
+    ) -> Answer<wire::PlanActivityResponse> {
+        let request = request.into_inner();
+        let week = self.editable(&request.staff_group_id, &request.week)?;
+        let activity = ActivityRequest {
+            agent_ids: request.agent_ids.iter().map(|it| id(it)).collect::<Result<_, _>>()?,
+            kind: planned_kind(request.kind).ok_or_else(|| {
+                invalid("MALFORMED_ROSTER", "the activity is a meeting, coaching or training")
+            })?,
+            length: Millis(request.length_ms),
+            window: (instant("from_ms", request.from_ms)?, instant("to_ms", request.to_ms)?),
+            one_at_a_time: request.one_at_a_time,
+        };
+        let (need, _) = self.needed_if_known(&week).await?;
+        let found = self
+            .decide_and_answer(move |planner| planner.plan_activity(&week, &need, &activity, &request.author))
+            .await?;
+        let mut missing_agent_ids = request.agent_ids;
+        missing_agent_ids.retain(|id| found.iter().all(|it| it.agent_id.as_str() != id));
+        let view = |it: Attendance| wire::Attendance {
+            agent_id: it.agent_id.to_string(),
+            from_ms: it.from.0,
+            to_ms: it.to.0,
+        };
+        Ok(Response::new(wire::PlanActivityResponse {
+            attendances: found.into_iter().map(view).collect(),
+            missing_agent_ids,
+        }))
     }
 
     async fn import_roster(
@@ -238,11 +272,15 @@ fn week_view(
     agents.extend(roster.shifts(draft).iter().map(|it| &it.agent_id));
     agents.retain(|it| shown(it));
     let leave = agents.iter().flat_map(|agent_id| {
-        let spans = planner.leave(agent_id, RequestStatus::Approved, week.midnight(0), week.midnight(7));
-        spans.into_iter().map(move |(from, to)| wire::LeaveSpan {
-            agent_id: agent_id.to_string(),
-            from_ms: from.0,
-            to_ms: to.0,
+        let leave = planner
+            .leave_between(agent_id, week.midnight(0), week.midnight(7))
+            .into_iter()
+            .map(|it| &it.absence);
+        leave.filter(|it| it.status == RequestStatus::Approved).map(|it| wire::LeaveSpan {
+            agent_id: it.agent_id.to_string(),
+            from_ms: it.from.0,
+            to_ms: it.to.0,
+            part_day: it.part_day,
         })
     });
     let mut violations = planner.violations(week, draft);

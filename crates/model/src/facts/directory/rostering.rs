@@ -1,6 +1,8 @@
-//! What rosters are made of and judged by: work rules, shift templates, and how adherence is counted.
+//! What rosters are made of and judged by: work rules, shift templates, leave, and how adherence is counted.
 
-use crate::vocabulary::{Millis, StaffGroupId, WorkRuleId};
+use jiff::civil::Date;
+
+use crate::vocabulary::{LeaveTypeId, Millis, StaffGroupId, WorkRuleId};
 
 const MINUTE_MS: i64 = 60_000;
 const HOUR_MS: i64 = 60 * MINUTE_MS;
@@ -13,9 +15,27 @@ pub struct Rostering {
     /// The shifts from which the solver chooses.
     pub shift_templates: Vec<ShiftTemplate>,
     pub adherence: AdherenceRules,
+    pub leave_types: Vec<LeaveType>,
+    pub leave_quotas: Vec<LeaveQuota>,
 }
 
 impl Rostering {
+    pub fn leave_type(&self, leave_type_id: &LeaveTypeId) -> Option<&LeaveType> {
+        self.leave_types.iter().find(|it| it.leave_type_id == *leave_type_id)
+    }
+
+    /// The most agents on leave on a day, by the last quota that applies to it.
+    pub fn leave_quota(&self, staff_group_id: &StaffGroupId, date: Date) -> Option<u32> {
+        let (text, weekday) = (date.to_string(), date.weekday().to_monday_one_offset() as u32);
+        let applies = |it: &&LeaveQuota| {
+            (it.staff_group_ids.is_empty() || it.staff_group_ids.contains(staff_group_id))
+                && (it.weekdays.is_empty() || it.weekdays.contains(&weekday))
+                && it.first_date <= text
+                && (it.last_date.is_empty() || text <= it.last_date)
+        };
+        self.leave_quotas.iter().rfind(applies).map(|it| it.agent_count_max)
+    }
+
     pub fn rules(&self, work_rule_id: Option<&WorkRuleId>) -> Option<&WorkRules> {
         self.work_rules.iter().find(|it| work_rule_id.is_none_or(|id| it.work_rule_id == *id))
     }
@@ -39,6 +59,8 @@ pub struct WorkRules {
     pub balance_period: Option<BalancePeriod>,
     /// The balance above which no further overtime is allowed. Here zero is a limit.
     pub balance_ms_max: Option<Millis>,
+    /// From the start of a shift to its end, with breaks and gaps.
+    pub spread_ms_max: Millis,
 }
 
 impl WorkRules {
@@ -57,6 +79,7 @@ impl WorkRules {
             overtime_ms_max: None,
             balance_period: None,
             balance_ms_max: None,
+            spread_ms_max: Millis::ZERO,
         }
     }
 
@@ -136,6 +159,10 @@ pub struct ShiftTemplate {
     pub staff_group_ids: Vec<StaffGroupId>,
     /// The work rules whose agents get it; all when empty.
     pub work_rule_ids: Vec<WorkRuleId>,
+    /// The time between the two parts of a split shift; zero for a shift in one piece.
+    pub gap_ms: Millis,
+    /// The length of the first part.
+    pub gap_after_ms: Millis,
 }
 
 impl ShiftTemplate {
@@ -178,4 +205,28 @@ impl Default for AdherenceRules {
             training_reasons: Vec::new(),
         }
     }
+}
+
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub struct LeaveType {
+    pub leave_type_id: LeaveTypeId,
+    pub name: String,
+    /// Each agent's allowance in a calendar year; `None` when no balance is kept.
+    pub day_count: Option<u16>,
+    /// Every day of leave counts. Otherwise only working days do.
+    pub calendar_days: bool,
+    pub carried_day_count_max: u16,
+    pub planners_only: bool,
+    pub outside_quota: bool,
+}
+
+/// The most agents of a staff group who are on leave on one day. An empty field is no condition.
+#[derive(Debug, Clone, PartialEq, Eq, Default)]
+pub struct LeaveQuota {
+    pub agent_count_max: u32,
+    pub staff_group_ids: Vec<StaffGroupId>,
+    pub first_date: String,
+    pub last_date: String,
+    /// From 1 for Monday to 7.
+    pub weekdays: Vec<u32>,
 }

@@ -13,7 +13,8 @@ pub use shift::*;
 
 use super::LogFact;
 use crate::vocabulary::{
-    AbsenceId, AdjustmentId, AgentId, CompanyId, ImportId, LogName, StaffGroupId, SwapId, Timestamp,
+    AbsenceId, AdjustmentId, AgentId, CompanyId, ImportId, LeaveTypeId, LogName, StaffGroupId, SwapId,
+    Timestamp,
 };
 
 facts! {
@@ -40,7 +41,16 @@ facts! {
         },
         RosterPublished { staff_group_id: StaffGroupId, week: String, author: String },
         DraftDiscarded { staff_group_id: StaffGroupId, week: String, author: String },
-        AbsenceRequested { absence_id: AbsenceId, agent_id: AgentId, from: Timestamp, to: Timestamp, author: String },
+        /// With `part_day` it takes its span out of a shift. Otherwise it takes the shifts that start in the span.
+        AbsenceRequested {
+            absence_id: AbsenceId,
+            agent_id: AgentId,
+            from: Timestamp,
+            to: Timestamp,
+            leave_type_id: Option<LeaveTypeId>,
+            part_day: bool,
+            author: String,
+        },
         AbsenceDecided { absence_id: AbsenceId, status: RequestStatus, author: String },
         /// An agent asked a colleague to take or exchange a shift.
         SwapRequested { swap_id: SwapId, given: Shift, other_agent_id: AgentId, taken: Vec<Shift>, author: String },
@@ -55,6 +65,15 @@ facts! {
         WorkPatternSet { agent_id: AgentId, pattern: WorkPattern, author: String },
         /// `days` run from Monday to Sunday, or are empty.
         PreferencesSet { agent_id: AgentId, days: Vec<PatternDay>, author: String },
+        /// Without `day_hundredths` the agent has the allowance of the leave type. A `recurring` one applies to later years too.
+        LeaveAllowanceSet {
+            agent_id: AgentId,
+            leave_type_id: LeaveTypeId,
+            year_number: u16,
+            day_hundredths: Option<u16>,
+            recurring: bool,
+            author: String,
+        },
         /// A planner adjusted a forecast, or a client announced a promotion.
         ForecastAdjusted { adjustment: ForecastAdjustment },
         AdjustmentWithdrawn { adjustment_id: AdjustmentId, author: String },
@@ -93,6 +112,7 @@ impl LogFact for WorkforceFact {
             Self::ExceptionExcused { agent_id, .. }
             | Self::WorkPatternSet { agent_id, .. }
             | Self::PreferencesSet { agent_id, .. }
+            | Self::LeaveAllowanceSet { agent_id, .. }
             | Self::CalendarFeedChanged { agent_id, .. } => agent_id.to_string(),
         }
     }

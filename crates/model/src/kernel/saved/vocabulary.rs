@@ -57,6 +57,7 @@ ids!(
     StaffGroupId,
     SwapId,
     TrialId,
+    LeaveTypeId,
     WorkRuleId
 );
 

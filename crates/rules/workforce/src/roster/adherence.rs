@@ -32,9 +32,9 @@ pub struct ActualSpan {
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
 pub enum Planned {
     OnQueue,
-    /// A break or training.
+    /// A break, training, a meeting or coaching.
     Activity(PlannedKind),
-    /// A contact runs past the end of the shift.
+    /// A contact runs past the end of the shift, or of one of its parts.
     Overrun,
     Off,
 }
@@ -174,15 +174,17 @@ impl AgentPlan {
             let mut add = |from: Timestamp, to: Timestamp, planned| {
                 plan.push((from.max(*since), until.map_or(to, |it| it.min(to)), planned))
             };
-            let mut earliest = shift.from;
-            for activity in &shift.activities {
-                // A break follows the call, and keeps its length.
-                let from = free_at(activity.from.max(earliest));
-                earliest = (from + activity.to.since(activity.from)).min(shift.to);
-                add(from, earliest, Planned::Activity(activity.kind));
+            for (start, end) in shift.spans_outside(PlannedKind::is_off_duty) {
+                let mut earliest = start;
+                for activity in shift.activities.iter().filter(|it| (start..end).contains(&it.from)) {
+                    // A break follows the call, and keeps its length.
+                    let from = free_at(activity.from.max(earliest));
+                    earliest = (from + activity.to.since(activity.from)).min(end);
+                    add(from, earliest, Planned::Activity(activity.kind));
+                }
+                add(start, end, Planned::OnQueue);
+                add(end, free_at(end), Planned::Overrun);
             }
-            add(shift.from, shift.to, Planned::OnQueue);
-            add(shift.to, free_at(shift.to), Planned::Overrun);
             add(shift.from - NEAR_SHIFT, shift.to + NEAR_SHIFT, Planned::Off);
         }
         plan.retain(|it| it.0 < it.1);
@@ -211,10 +213,8 @@ fn overlap(one: (Timestamp, Timestamp), other: (Timestamp, Timestamp)) -> Millis
 
 /// An agent may sign out for a break, which is no working time.
 fn matches_activity(rules: &AdherenceRules, kind: PlannedKind, actual: Option<&Actual>) -> bool {
-    let (own, others) = match kind {
-        PlannedKind::Break => (&rules.break_reasons, &rules.training_reasons),
-        PlannedKind::Training => (&rules.training_reasons, &rules.break_reasons),
-    };
+    let (work, rest) = (&rules.training_reasons, &rules.break_reasons);
+    let (own, others) = if kind.is_work() { (work, rest) } else { (rest, work) };
     match actual {
         None => kind == PlannedKind::Break,
         Some(Actual::Paused(reason)) => own.contains(reason) || (own.is_empty() && !others.contains(reason)),

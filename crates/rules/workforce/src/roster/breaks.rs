@@ -2,7 +2,7 @@
 
 use trunkline_model::facts::WorkRules;
 use trunkline_model::facts::workforce::{PlannedActivity, PlannedKind, Shift};
-use trunkline_model::vocabulary::Millis;
+use trunkline_model::vocabulary::{Millis, Timestamp};
 
 use super::week::{QUARTER, hours};
 
@@ -22,20 +22,51 @@ pub(super) fn needed(rules: &WorkRules, length: Millis) -> Vec<Millis> {
     (0..count).map(|_| Millis(whole_quarters(total / count).max(piece_min))).collect()
 }
 
-/// Adds breaks that divide the work evenly. A break gives way to training, and is left out when it fits nowhere.
+/// Adds the breaks that each part of a shift needs. If its gap is too short a rest, it adds those of a shift in one piece.
+pub(super) fn place_needed(shift: &mut Shift, rules: &WorkRules) {
+    let (bare, parts) = (shift.clone(), parts(shift));
+    for (from, to) in &parts {
+        place_in(shift, (*from, *to), &needed(rules, to.since(*from)));
+    }
+    if parts.len() > 1 && problem(rules, shift).is_some() {
+        *shift = bare;
+        place(shift, &needed(rules, parts.iter().map(|it| it.1.since(it.0)).sum()));
+    }
+}
+
+/// Adds breaks, each to the part of the shift that has the longest work between two.
 pub(super) fn place(shift: &mut Shift, breaks: &[Millis]) {
-    let work = shift.to.since(shift.from) - breaks.iter().copied().sum::<Millis>();
+    let mut parts: Vec<_> = parts(shift).into_iter().map(|it| (it, Vec::new())).collect();
+    for length in breaks {
+        let longest =
+            parts.iter_mut().rev().max_by_key(|((from, to), own)| to.since(*from).0 / (own.len() as i64 + 1));
+        if let Some((_, own)) = longest {
+            own.push(*length);
+        }
+    }
+    for (part, own) in parts {
+        place_in(shift, part, &own);
+    }
+}
+
+fn parts(shift: &Shift) -> Vec<(Timestamp, Timestamp)> {
+    shift.spans_outside(|kind| kind == PlannedKind::Gap).collect()
+}
+
+/// Adds breaks that divide a part's work evenly. A break gives way to other activities, and is left out when it fits nowhere.
+fn place_in(shift: &mut Shift, (start, end): (Timestamp, Timestamp), breaks: &[Millis]) {
+    let work = end.since(start) - breaks.iter().copied().sum::<Millis>();
     let mut taken = 0;
     for (nth, length) in (1..).zip(breaks) {
         let wanted = whole_quarters(work.0 * nth / (breaks.len() as i64 + 1) - QUARTER.0 / 2) + taken;
         taken += length.0;
         let offsets = (0..96).flat_map(|step| [wanted + step * QUARTER.0, wanted - step * QUARTER.0]);
-        let starts = offsets.map(|offset| shift.from + Millis(offset));
+        let starts = offsets.map(|offset| start + Millis(offset));
         let mut options =
             starts.map(|from| PlannedActivity { from, to: from + *length, kind: PlannedKind::Break });
         let free = |it: &PlannedActivity| {
             let clear = shift.activities.iter().all(|other| other.to <= it.from || it.to <= other.from);
-            clear && shift.from < it.from && it.to < shift.to
+            clear && start < it.from && it.to < end
         };
         let found = options.find(free);
         shift.activities.extend(found);
@@ -43,15 +74,17 @@ pub(super) fn place(shift: &mut Shift, breaks: &[Millis]) {
     shift.activities.sort();
 }
 
-/// What is wrong with a shift's breaks. A break at the start or the end interrupts no work, and does not count.
+/// What is wrong with a shift's breaks. A break at the start or the end interrupts no work, and does not count. A gap does.
 pub(super) fn problem(rules: &WorkRules, shift: &Shift) -> Option<String> {
     let counts = |it: &&PlannedActivity| {
         let inside = shift.from < it.from && it.to < shift.to;
-        it.kind == PlannedKind::Break && inside && it.to.since(it.from) >= rules.break_ms_min
+        matches!(it.kind, PlannedKind::Break | PlannedKind::Gap)
+            && inside
+            && it.to.since(it.from) >= rules.break_ms_min
     };
     let breaks = || shift.activities.iter().filter(counts);
     let (taken, needed) =
-        (breaks().map(|it| it.to.since(it.from)).sum::<Millis>(), rules.break_for(shift.work()));
+        (breaks().map(|it| it.to.since(it.from)).sum::<Millis>(), rules.break_for(shift.work_and_leave()));
     if needed > taken {
         return Some(format!("{} of breaks, less than {}", hours(taken), hours(needed)));
     }

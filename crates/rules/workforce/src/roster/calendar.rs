@@ -25,27 +25,51 @@ pub fn feed(planner: &Planner<'_>, agent_id: &AgentId) -> String {
     {
         let shift = &version.shift;
         let group = planner.directory.staff_group(&version.staff_group_id, planner.now);
-        let activities = shift.activities.iter().map(|it| {
-            let kind = if it.kind == PlannedKind::Break { "Break" } else { "Training" };
-            format!("{kind} {}-{}", clock(it.from), clock(it.to))
-        });
-        lines.extend([
-            "BEGIN:VEVENT".to_owned(),
-            // By day, so that a changed shift replaces its entry.
-            format!("UID:{agent_id}-{}@trunkline", local(&planner.zone, shift.from).date()),
-            format!("DTSTAMP:{}", utc(version.since)),
-            format!("DTSTART:{}", utc(shift.from)),
-            format!("DTEND:{}", utc(shift.to)),
-            format!(
-                "SUMMARY:Shift: {}",
-                escaped(group.map_or(version.staff_group_id.as_str(), |it| &it.name))
-            ),
-            format!("DESCRIPTION:{}", activities.collect::<Vec<_>>().join("\\n")),
-            "END:VEVENT".to_owned(),
-        ]);
+        let name = escaped(group.map_or(version.staff_group_id.as_str(), |it| &it.name));
+        let date = local(&planner.zone, shift.from).date();
+        // A break beside leave is no reason to come in.
+        let at_work = |(from, to): (Timestamp, Timestamp)| {
+            let mut work =
+                shift.spans_outside(|kind| !kind.is_work()).filter(|it| from <= it.0 && it.1 <= to);
+            let first = work.next()?;
+            Some(if shift.has(PlannedKind::Leave) {
+                (first.0, work.last().unwrap_or(first).1)
+            } else {
+                (from, to)
+            })
+        };
+        for (nth, (from, to)) in shift.spans_outside(PlannedKind::is_off_duty).filter_map(at_work).enumerate()
+        {
+            let activities = shift.activities.iter().filter(|it| (from..to).contains(&it.from));
+            let activities =
+                activities.map(|it| format!("{} {}-{}", title(it.kind), clock(it.from), clock(it.to)));
+            let part = if nth == 0 { String::new() } else { format!("-{}", nth + 1) };
+            lines.extend([
+                "BEGIN:VEVENT".to_owned(),
+                // By day, so that a changed shift replaces its entry.
+                format!("UID:{agent_id}-{date}{part}@trunkline"),
+                format!("DTSTAMP:{}", utc(version.since)),
+                format!("DTSTART:{}", utc(from)),
+                format!("DTEND:{}", utc(to)),
+                format!("SUMMARY:Shift: {name}"),
+                format!("DESCRIPTION:{}", activities.collect::<Vec<_>>().join("\\n")),
+                "END:VEVENT".to_owned(),
+            ]);
+        }
     }
     lines.push("END:VCALENDAR".to_owned());
     lines.iter().map(|line| folded(line)).collect()
+}
+
+fn title(kind: PlannedKind) -> &'static str {
+    match kind {
+        PlannedKind::Break => "Break",
+        PlannedKind::Training => "Training",
+        PlannedKind::Meeting => "Meeting",
+        PlannedKind::Coaching => "Coaching",
+        PlannedKind::Gap => "Gap",
+        PlannedKind::Leave => "Leave",
+    }
 }
 
 fn escaped(text: &str) -> String {

@@ -15,6 +15,7 @@ pub enum Rule {
     Overlap,
     Rest,
     DayHours,
+    Spread,
     WeekHours,
     /// Of a shortfall only: a further shift is allowed, but is overtime.
     ContractHours,
@@ -30,6 +31,8 @@ pub enum Rule {
     Membership,
     Templates,
     Skills,
+    LeaveBalance,
+    LeaveQuota,
 }
 
 /// A rule that a shift breaks. A rule about several shifts names the last of them in the week.
@@ -48,8 +51,10 @@ pub(super) struct AgentLimits {
     pub rules: WorkRules,
     pub target: WeekTarget,
     pub pattern: WeekPattern,
-    /// The approved leave in the week and the two beside it.
+    /// The approved days of leave in the week and the two beside it.
     pub leave: Vec<(Timestamp, Timestamp)>,
+    /// The approved leave for parts of days.
+    pub part_leave: Vec<(Timestamp, Timestamp)>,
     /// The times of the week's published shifts that have begun.
     pub begun: Vec<(Timestamp, Timestamp)>,
     /// Why the agent may not work in the staff group, by day.
@@ -103,7 +108,7 @@ impl AgentLimits {
                 });
             }
         }
-        let work: Millis = days.iter().filter(in_week).map(|it| it.1.work()).sum();
+        let work: Millis = days.iter().filter(in_week).map(|it| it.1.work_and_leave()).sum();
         for (rule, detail) in self.hours_problems(work) {
             report(&days, rule, &|| detail.clone());
         }
@@ -152,7 +157,11 @@ impl AgentLimits {
     /// shift may depart from the pattern.
     pub fn unavailable(&self, day: i32, shift: &Shift) -> Option<Rule> {
         let outside = !shift.pinned && !self.pattern.admits(day as usize, shift);
-        let rule = self.barred[day as usize].or(self.on_leave(shift.from).then_some(Rule::Absence));
+        let worked = |(from, to): &(Timestamp, Timestamp)| {
+            shift.spans_outside(|kind| !kind.is_work()).any(|it| it.0 < *to && *from < it.1)
+        };
+        let absent = self.on_leave(shift.from) || self.part_leave.iter().any(worked);
+        let rule = self.barred[day as usize].or(absent.then_some(Rule::Absence));
         rule.or(outside.then_some(Rule::Pattern)).filter(|_| !self.begun.contains(&(shift.from, shift.to)))
     }
 
@@ -171,10 +180,19 @@ impl AgentLimits {
     }
 }
 
-/// The rules about a shift's work and breaks that it breaks.
+/// The rules about a shift's work and breaks that it breaks. Leave in it counts as work, because it can be cancelled.
 pub(super) fn length_problems(rules: &WorkRules, shift: &Shift) -> Vec<(Rule, String)> {
-    let long = above(shift.work(), rules.day_ms_max).then(|| {
-        (Rule::DayHours, format!("{} of work, more than {}", hours(shift.work()), hours(rules.day_ms_max)))
-    });
-    long.into_iter().chain(breaks::problem(rules, shift).map(|detail| (Rule::Breaks, detail))).collect()
+    let work = shift.work_and_leave();
+    let long = above(work, rules.day_ms_max)
+        .then(|| (Rule::DayHours, format!("{} of work, more than {}", hours(work), hours(rules.day_ms_max))));
+    let spread = spread_problem(rules, shift.to.since(shift.from)).map(|detail| (Rule::Spread, detail));
+    [long, spread, breaks::problem(rules, shift).map(|detail| (Rule::Breaks, detail))]
+        .into_iter()
+        .flatten()
+        .collect()
+}
+
+pub(super) fn spread_problem(rules: &WorkRules, spread: Millis) -> Option<String> {
+    above(spread, rules.spread_ms_max)
+        .then(|| format!("{} from start to end, more than {}", hours(spread), hours(rules.spread_ms_max)))
 }

@@ -5,6 +5,7 @@ use std::collections::BTreeMap;
 use trunkline_model::facts::workforce::Shift;
 use trunkline_model::vocabulary::{AgentId, Millis, QueueId, Timestamp};
 
+use super::leave::with_leave;
 use super::templates::TemplateStart;
 use super::week::Week;
 use super::{Planner, Rejection, Rule, Shortfall};
@@ -39,8 +40,7 @@ impl<'a> Planner<'a> {
         let mut options: Vec<(i32, TemplateStart<'_>)> = Vec::new();
         for starts in self.templates(week) {
             let starts = ((day - 1).max(0)..=day).flat_map(|day| starts.iter().map(move |it| (day, *it)));
-            let covers = |(from, to): (Timestamp, Timestamp)| from <= at && at < to;
-            let starts: Vec<_> = starts.filter(|(day, it)| covers(it.span(week, *day))).collect();
+            let starts: Vec<_> = starts.filter(|(day, it)| it.covers(week, *day, at)).collect();
             // The rules of rest bind least at one of the two ends.
             options.extend(starts.first().into_iter().chain(starts.last()));
         }
@@ -126,9 +126,8 @@ impl<'a> Planner<'a> {
         from: Timestamp,
         to: Timestamp,
     ) -> Result<Shift, Rejection> {
-        self.completed(
-            week,
-            Shift { agent_id: agent_id.clone(), from, to, activities: Vec::new(), pinned: true },
-        )
+        let shift = Shift { agent_id: agent_id.clone(), from, to, activities: Vec::new(), pinned: true };
+        // Leave in that time forbids it, and is no part of it.
+        Ok(with_leave(&self.completed(week, shift)?, &[]))
     }
 }

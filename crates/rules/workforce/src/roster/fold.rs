@@ -8,7 +8,8 @@ use trunkline_model::kernel::rows::{RowsMut, read, write};
 use trunkline_model::vocabulary::{AbsenceId, StaffGroupId, SwapId, Timestamp};
 
 use super::records::{
-    Absence, Draft, Excuse, LeaveApproval, PatternVersion, ShiftVersion, Swap, SwapTerms, WeekRoster,
+    Absence, Allowance, Draft, Excuse, LeaveApproval, PatternVersion, ShiftVersion, Swap, SwapTerms,
+    WeekRoster,
 };
 use super::rosters::{Rosters, timed};
 
@@ -50,6 +51,22 @@ pub(crate) fn fold(rows: &mut dyn RowsMut, fact: &WorkforceFact, at: Timestamp) 
         }
         WorkforceFact::PreferencesSet { agent_id, days, .. } => {
             write(rows, &format!("preferences/{agent_id}"), days)
+        }
+        WorkforceFact::LeaveAllowanceSet {
+            agent_id,
+            leave_type_id,
+            year_number,
+            day_hundredths,
+            recurring,
+            ..
+        } => {
+            let mut all = Rosters::new(&*rows).allowances(agent_id, leave_type_id);
+            all.push(Allowance {
+                year: *year_number,
+                day_hundredths: *day_hundredths,
+                recurring: *recurring,
+            });
+            write(rows, &format!("allowances/{agent_id}/{leave_type_id}"), &all);
         }
         WorkforceFact::CalendarFeedChanged { agent_id, token_digest } => {
             let key = format!("feed/{agent_id}");
@@ -127,12 +144,16 @@ fn fold_versions(
 
 fn fold_request(rows: &mut dyn RowsMut, fact: &WorkforceFact, at: Timestamp) {
     match fact {
-        WorkforceFact::AbsenceRequested { absence_id, agent_id, from, to, .. } => {
+        WorkforceFact::AbsenceRequested {
+            absence_id, agent_id, from, to, leave_type_id, part_day, ..
+        } => {
             let absence = Absence {
                 agent_id: agent_id.clone(),
                 from: *from,
                 to: *to,
                 status: RequestStatus::Requested,
+                leave_type_id: leave_type_id.clone(),
+                part_day: *part_day,
             };
             write(rows, &format!("absence/{absence_id}"), &absence);
             write(
@@ -175,7 +196,7 @@ fn fold_request(rows: &mut dyn RowsMut, fact: &WorkforceFact, at: Timestamp) {
     }
 }
 
-/// The shifts are still there: the next facts remove them.
+/// The shifts are still there: the next facts remove or change them.
 fn approval(rosters: &Rosters<'_>, absence_id: &AbsenceId, approved_at: Timestamp) -> LeaveApproval {
     let absence = rosters.absence(absence_id);
     let shifts = absence.iter().flat_map(|it| rosters.shifts_in(it)).map(|it| it.shift.clone()).collect();

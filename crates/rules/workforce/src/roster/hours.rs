@@ -8,7 +8,7 @@ use trunkline_model::facts::workforce::{PatternDay, PatternDayKind, RequestStatu
 use trunkline_model::facts::{Agent, BalancePeriod, WorkRules};
 use trunkline_model::vocabulary::{AgentId, Millis, StaffGroupId, Timestamp};
 
-use super::records::{Absence, LeaveApproval};
+use super::records::{Absence, Leave, LeaveApproval};
 use super::week::instant;
 use super::{Planner, Week, patterns};
 
@@ -30,6 +30,7 @@ pub struct WeekHours {
 pub(super) struct WeekTarget {
     /// Zero for none.
     pub contract: Millis,
+    /// Of whole days.
     leave: Millis,
     /// The balance at the start of the week; `None` when none is kept.
     pub carried: Option<Millis>,
@@ -66,9 +67,6 @@ impl WeekTarget {
     }
 }
 
-/// Leave that is or was approved.
-type Leave = (Absence, LeaveApproval);
-
 impl Planner<'_> {
     pub fn hours(&self, week: &Week, agent_id: &AgentId, draft: bool) -> WeekHours {
         let (target, work) = (self.target(week, agent_id), self.work(week, agent_id, draft));
@@ -77,10 +75,12 @@ impl Planner<'_> {
             let member = self.group_at(agent_id, week.midnight(0)) == Some(&week.staff_group_id);
             carried + target.change(work, (drafted && member) || self.was_rostered(agent_id, week.monday))
         };
+        let shifts = self.shifts_around(week, agent_id, draft);
+        let at_work: Millis = shifts.into_iter().filter(|it| week.contains(it.from)).map(Shift::work).sum();
         WeekHours {
-            work,
+            work: at_work,
             contract: target.contract,
-            leave: target.leave,
+            leave: target.leave + (work - at_work),
             overtime: target.overtime(work),
             balance: target.carried.map(balance),
         }
@@ -98,7 +98,7 @@ impl Planner<'_> {
         (target.overtime(work + added) - target.overtime(work)).max(Millis::ZERO)
     }
 
-    /// The work in an agent's shifts of the week, in any staff group.
+    /// The work in an agent's shifts of the week, in any staff group. Leave within a shift counts as work.
     pub(super) fn work(&self, week: &Week, agent_id: &AgentId, draft: bool) -> Millis {
         work_in(self.shifts_around(week, agent_id, draft), &(week.midnight(0)..week.midnight(7)))
     }
@@ -111,19 +111,15 @@ impl Planner<'_> {
         if self.contract(agent_id, week.monday) == Millis::ZERO {
             return WeekTarget::default();
         }
-        let rules = self.work_rules(week, agent_id);
-        let period = rules.balance_period;
+        let period = self.work_rules(week, agent_id).balance_period;
         let mondays = period.map_or(vec![week.monday], |it| mondays_of_period(it, week.monday));
         let whole = self.days(mondays[0], 0..7 * mondays.len() as i32);
         let shifts: Vec<&Shift> =
             self.rosters.shifts_of(agent_id, whole.start, whole.end).map(|it| &it.shift).collect();
-        let leave: Vec<Leave> = (self.rosters.absences_after(agent_id, whole.start).into_iter())
-            .filter(|(_, it)| it.from < whole.end)
-            .filter_map(|(absence_id, it)| Some((it, self.rosters.leave_approval(&absence_id)?)))
-            .collect();
+        let leave = self.rosters.leave_after(agent_id, whole.start);
         let target = |monday: Date| {
             let contract = self.contract(agent_id, monday);
-            let leave = self.leave_hours(agent_id, monday, &rules, &leave, &shifts);
+            let leave = self.leave_hours(agent_id, monday, leave, None).into_iter().sum();
             WeekTarget { contract, leave, ..WeekTarget::default() }
         };
         let change = |monday: &Date| {
@@ -151,37 +147,71 @@ impl Planner<'_> {
     }
 
     /// A day of leave stands for the work that it took away, so a sick day leaves the balance as it was. Leave that the planner
-    /// knew of took none away, and stands for the day's usual work.
-    fn leave_hours(
+    /// knew of took none away, and stands for the day's usual work. An `open` request is added to the leave with an allowance.
+    pub(super) fn leave_hours(
         &self,
         agent_id: &AgentId,
         monday: Date,
-        rules: &WorkRules,
         leave: &[Leave],
-        shifts: &[&Shift],
-    ) -> Millis {
-        let week = self.days(monday, 0..7);
-        if leave.iter().all(|(it, _)| it.to <= week.start || week.end <= it.from) {
-            return Millis::ZERO;
+        open: Option<&Absence>,
+    ) -> [Millis; 7] {
+        let (week, contract) = (self.days(monday, 0..7), self.contract(agent_id, monday));
+        let in_week = |it: &Absence| !it.part_day && week.start < it.to && it.from < week.end;
+        let leave = Vec::from_iter(leave.iter().filter(|it| it.approval.is_some() && in_week(&it.absence)));
+        if leave.is_empty() && open.is_none() || contract == Millis::ZERO {
+            return Default::default();
         }
-        let contract = self.contract(agent_id, monday);
-        let group = self.definition(agent_id, monday).and_then(|(_, at)| self.group_at(agent_id, at));
-        let published_at = group.and_then(|it| self.rosters.first_published_at(it, monday));
-        let known = |it: &LeaveApproval| {
-            published_at.is_none_or(|at| it.approved_at <= at && it.cancelled_at.is_none_or(|end| at < end))
-        };
-        let usual = usual_work(&self.pattern_days(agent_id, monday, published_at), contract, rules);
-        let of_day = |nth: i32| {
-            let day = self.days(monday, nth..nth + 1);
-            let covering = || leave.iter().filter(|(it, _)| (it.from..it.to).contains(&day.start));
-            covering().find(|(it, _)| it.status == RequestStatus::Approved)?;
+        let (published_at, usual) = (self.published_at(agent_id, monday), self.usual_days(agent_id, monday));
+        let shifts =
+            Vec::from_iter(self.rosters.shifts_of(agent_id, week.start, week.end).map(|it| &it.shift));
+        let days: [Range<Timestamp>; 7] =
+            std::array::from_fn(|nth| self.days(monday, nth as i32..nth as i32 + 1));
+        let covers = |it: &Absence, nth: usize| (it.from..it.to).contains(&days[nth].start);
+        let approved =
+            || leave.iter().map(|it| &it.absence).filter(|it| it.status == RequestStatus::Approved);
+        let worked = |nth: usize| work_in(shifts.iter().copied(), &days[nth]);
+        let of_day = |nth: usize| {
+            approved().find(|it| covers(it, nth))?;
             // Cancelled leave counts too: a sick note is corrected by cancelling it and recording it again.
-            let planned = |(_, it): &Leave| {
-                work_in(&it.shifts, &day).max(if known(it) { usual[nth as usize] } else { Millis::ZERO })
+            let approvals =
+                leave.iter().filter(|it| covers(&it.absence, nth)).filter_map(|it| it.approval.as_ref());
+            let planned = |it: &LeaveApproval| {
+                work_in(&it.shifts, &days[nth]).max(if it.known(published_at) {
+                    usual[nth]
+                } else {
+                    Millis::ZERO
+                })
             };
-            Some((covering().map(planned).max()? - work_in(shifts.iter().copied(), &day)).max(Millis::ZERO))
+            Some((approvals.map(planned).max()? - worked(nth)).max(Millis::ZERO))
         };
-        (0..7).filter_map(of_day).sum()
+        let mut hours: [Millis; 7] = std::array::from_fn(|nth| of_day(nth).unwrap_or_default());
+        // A planner who leaves requested days free has planned around them too. Else they would cost no allowance.
+        let mut missing = contract - hours.into_iter().sum() - work_in(shifts.iter().copied(), &week);
+        for (nth, hours) in hours.iter_mut().enumerate() {
+            let free = *hours + worked(nth) == Millis::ZERO && 2 * missing.0 >= usual[nth].0;
+            if free && approved().chain(open).any(|it| covers(it, nth) && self.has_allowance(it)) {
+                *hours = usual[nth].min(missing);
+                missing = missing - *hours;
+            }
+        }
+        hours
+    }
+
+    /// When the agent's week was first published.
+    pub(super) fn published_at(&self, agent_id: &AgentId, monday: Date) -> Option<Timestamp> {
+        let group = self.definition(agent_id, monday).and_then(|(_, at)| self.group_at(agent_id, at));
+        self.rosters.first_published_at(group?, monday)
+    }
+
+    /// The usual work on each day of a week. An agent without a contract has that of 40 hours.
+    pub(super) fn usual_days(&self, agent_id: &AgentId, monday: Date) -> [Millis; 7] {
+        *self.usual_days.get(&format!("{agent_id}/{monday}"), || {
+            let (agent, at) = self.definition(agent_id, monday).unzip();
+            let contract = agent.map(|it| it.week_ms).filter(|it| *it > Millis::ZERO);
+            let days = self.pattern_days(agent_id, monday, self.published_at(agent_id, monday));
+            let rules = self.rules_at(agent, at.unwrap_or(self.now));
+            usual_work(&days, contract.unwrap_or(Millis::from_secs(40 * 3_600)), &rules)
+        })
     }
 
     /// Whether a planner has published the week for the staff group that the agent was in at its start.
@@ -195,8 +225,9 @@ impl Planner<'_> {
         group.map(|it| &it.staff_group_id)
     }
 
-    fn days(&self, monday: Date, days: Range<i32>) -> Range<Timestamp> {
-        let midnight = |day: i32| instant(&self.zone, monday.saturating_add(day.days()), 0);
+    /// The span of some days, counted from a date.
+    pub fn days(&self, date: Date, days: Range<i32>) -> Range<Timestamp> {
+        let midnight = |day: i32| instant(&self.zone, date.saturating_add(day.days()), 0);
         midnight(days.start)..midnight(days.end)
     }
 }
@@ -212,7 +243,7 @@ fn usual_work(days: &[PatternDay; 7], contract: Millis, rules: &WorkRules) -> [M
 }
 
 fn work_in<'a>(shifts: impl IntoIterator<Item = &'a Shift>, span: &Range<Timestamp>) -> Millis {
-    shifts.into_iter().filter(|it| span.contains(&it.from)).map(Shift::work).sum()
+    shifts.into_iter().filter(|it| span.contains(&it.from)).map(Shift::work_and_leave).sum()
 }
 
 /// The Mondays of a week's period. A week belongs to the period of its Thursday, as to its year in ISO 8601.

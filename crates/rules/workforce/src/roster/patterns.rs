@@ -11,6 +11,7 @@ use trunkline_model::facts::workforce::{
 use trunkline_model::facts::{Agent, WorkRules};
 use trunkline_model::vocabulary::{AgentId, Millis, Timestamp};
 
+use super::check::spread_problem;
 use super::week::{hours, instant, local, plausible};
 use super::{Planner, Rejection, Week, breaks};
 
@@ -91,7 +92,7 @@ fn fixed_problem(days: &[PatternDay], rules: &WorkRules) -> Option<(usize, Strin
             }
             Some(rest) if rest < Millis::ZERO => "two shifts overlap or start on one day".to_owned(),
             Some(rest) => format!("{} of rest, less than {}", hours(rest), hours(rules.rest_ms_min)),
-            None => return None,
+            None => spread_problem(rules, length(*day))?,
         };
         Some((number, detail))
     };
@@ -145,7 +146,7 @@ impl Planner<'_> {
             return malformed("a pattern has at most 91 days");
         }
         // The past keeps its pattern, since the hours of leave follow from it.
-        let (days, since) = (checked(days)?, first.max(local(&self.zone, self.now).date()));
+        let (days, since) = (checked(days)?, first.max(self.today()));
         let set = |(nth, agent_id): (usize, &AgentId)| {
             let at = self.now.max(instant(&self.zone, since, 0));
             if let Some((number, why)) =
@@ -201,7 +202,7 @@ impl Planner<'_> {
             all.retain(|it| it.since_date < version.pattern.since_date);
             all.push(version.pattern.clone());
         }
-        let today = local(&self.zone, self.now).date().to_string();
+        let today = self.today().to_string();
         let later = all.partition_point(|it| it.since_date <= today);
         all.split_off(later - usize::from(all[..later].last().is_some_and(|it| !it.days.is_empty())))
     }

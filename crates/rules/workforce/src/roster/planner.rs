@@ -2,16 +2,18 @@
 
 use std::collections::BTreeSet;
 
+use jiff::civil::Date;
 use jiff::tz::TimeZone;
 use trunkline_directory_rules::Directory;
 use trunkline_model::facts::calendar::{parse_date, time_zone};
-use trunkline_model::facts::workforce::{PlannedKind, RequestStatus, Shift, WorkforceFact};
+use trunkline_model::facts::workforce::{PlannedActivity, PlannedKind, RequestStatus, Shift, WorkforceFact};
 use trunkline_model::facts::{Agent, WorkRules};
 use trunkline_model::kernel::rows::Rows;
-use trunkline_model::vocabulary::{AgentId, StaffGroupId, Timestamp, WorkRuleId};
+use trunkline_model::vocabulary::{AgentId, Millis, StaffGroupId, Timestamp, WorkRuleId};
 
 use super::check::{AgentLimits, Rule, Violation};
 use super::hours::WeekTarget;
+use super::leave::{LeaveCache, with_leave};
 use super::records::{SHIFT_LENGTH_MAX, WeekRoster};
 use super::rosters::{Rosters, RowCache};
 use super::week::{MARGIN_DAY_COUNT, Week, instant, local};
@@ -19,8 +21,8 @@ use super::{Rejection, breaks};
 
 /// The most shifts of a week. A draft is one record of the log.
 pub(super) const SHIFT_COUNT_MAX: usize = 10_000;
-/// The most breaks and trainings of a shift.
-const ACTIVITY_COUNT_MAX: usize = 16;
+/// The most activities of a shift, without leave.
+pub(super) const ACTIVITY_COUNT_MAX: usize = 16;
 
 /// The rosters and the configuration at one instant.
 pub struct Planner<'a> {
@@ -30,21 +32,36 @@ pub struct Planner<'a> {
     pub zone: TimeZone,
     /// By agent and week. A balance reads up to a year of shifts, and one query judges an agent many times.
     pub(super) targets: RowCache<WeekTarget>,
+    /// Likewise.
+    pub(super) usual_days: RowCache<[Millis; 7]>,
+    pub(super) leave_cache: LeaveCache,
 }
 
 impl<'a> Planner<'a> {
     pub fn new(rows: &'a dyn Rows, directory: &'a Directory, now: Timestamp) -> Self {
         let zone =
             directory.operator(now).and_then(|it| time_zone(&it.time_zone).ok()).unwrap_or(TimeZone::UTC);
-        Self { rosters: Rosters::new(rows), directory, now, zone, targets: RowCache::default() }
+        Self {
+            rosters: Rosters::new(rows),
+            directory,
+            now,
+            zone,
+            targets: RowCache::default(),
+            usual_days: RowCache::default(),
+            leave_cache: LeaveCache::default(),
+        }
     }
 
     pub fn zone_name(&self) -> String {
         self.zone.iana_name().unwrap_or("UTC").to_owned()
     }
 
+    pub fn today(&self) -> Date {
+        local(&self.zone, self.now).date()
+    }
+
     pub fn today_and_month(&self) -> (Timestamp, Timestamp) {
-        let today = local(&self.zone, self.now).date();
+        let today = self.today();
         (instant(&self.zone, today, 0), instant(&self.zone, today.first_of_month(), 0))
     }
 
@@ -80,16 +97,18 @@ impl<'a> Planner<'a> {
             .collect()
     }
 
-    /// An agent's leave with a status that overlaps a span.
-    pub fn leave(
+    /// An agent's whole days of leave with a status that overlap a span.
+    pub(super) fn leave(
         &self,
         agent_id: &AgentId,
         status: RequestStatus,
         from: Timestamp,
         to: Timestamp,
     ) -> Vec<(Timestamp, Timestamp)> {
-        let all = self.rosters.absences_after(agent_id, from).into_iter().map(|(_, it)| it);
-        all.filter(|it| it.status == status && it.from < to).map(|it| (it.from, it.to)).collect()
+        let all = self.rosters.leave_after(agent_id, from).iter().map(|it| &it.absence);
+        all.filter(|it| it.status == status && it.from < to && !it.part_day)
+            .map(|it| (it.from, it.to))
+            .collect()
     }
 
     /// The rules that the draft or the published roster breaks.
@@ -129,14 +148,39 @@ impl<'a> Planner<'a> {
             let found = roster.shifts_of(&it.agent_id, true).find(|shift| shift.from == it.from);
             found.cloned().ok_or_else(|| Rejection::ShiftGone(it.agent_id.clone()))
         };
-        Ok(WorkforceFact::ShiftsChanged {
-            staff_group_id: week.staff_group_id.clone(),
-            week: week.monday.to_string(),
-            published: false,
-            removed: removed.iter().map(present).collect::<Result<_, _>>()?,
-            added: added.into_iter().map(|it| self.completed(week, it)).collect::<Result<_, _>>()?,
-            author,
-        })
+        let mut removed: Vec<Shift> = removed.iter().map(present).collect::<Result<_, _>>()?;
+        let added: Vec<Shift> =
+            added.into_iter().map(|it| self.completed(week, it)).collect::<Result<_, _>>()?;
+        let same_day = |new: &Shift| {
+            let day = week.day_of(new.from);
+            roster.shifts_of(&new.agent_id, true).filter(move |it| week.day_of(it.from) == day)
+        };
+        let gone = BTreeSet::from_iter(&removed);
+        let others: BTreeSet<&Shift> =
+            added.iter().flat_map(same_day).filter(|it| !gone.contains(it)).collect();
+        let mut added = self.joined(week, others.iter().copied().cloned().chain(added).collect());
+        removed.extend(others.iter().filter(|it| !added.contains(it)).copied().cloned());
+        added.retain(|it| !others.contains(it));
+        Ok(shifts_changed(week, false, removed, added, &author))
+    }
+
+    /// Makes one split shift of an agent's shifts of a day, unless they overlap or would be no well-formed shift.
+    pub(super) fn joined(&self, week: &Week, mut shifts: Vec<Shift>) -> Vec<Shift> {
+        shifts.sort();
+        shifts.dedup_by(|next, first| {
+            let same_day =
+                next.agent_id == first.agent_id && week.day_of(next.from) == week.day_of(first.from);
+            if !same_day || next.from < first.to {
+                return false;
+            }
+            let gap = PlannedActivity { from: first.to, to: next.from, kind: PlannedKind::Gap };
+            let mut activities = [&first.activities[..], &next.activities[..]].concat();
+            activities.extend((gap.from < gap.to).then_some(gap));
+            let whole =
+                Shift { to: next.to, activities, pinned: first.pinned || next.pinned, ..first.clone() };
+            self.completed(week, whole).map(|whole| *first = whole).is_ok()
+        });
+        shifts
     }
 
     /// Publishes the draft. A broken rule prevents that, unless its shift is published and has begun, or the published
@@ -165,10 +209,14 @@ impl<'a> Planner<'a> {
         Ok(WorkforceFact::RosterPublished { staff_group_id, week, author })
     }
 
-    /// Checks the form of a new shift, and gives one without a break the breaks that it needs.
+    /// Checks the form of a new shift, gives one without a break the breaks that it needs, and adds its agent's leave.
     pub(super) fn completed(&self, week: &Week, mut shift: Shift) -> Result<Shift, Rejection> {
         self.agent(week, &shift.agent_id).ok_or_else(|| Rejection::UnknownAgent(shift.agent_id.clone()))?;
+        shift.activities.retain(|it| it.kind != PlannedKind::Leave);
         shift.activities.sort();
+        let at_edge = |it: &PlannedActivity| {
+            it.kind == PlannedKind::Gap && (it.from == shift.from || it.to == shift.to)
+        };
         let inside =
             shift.activities.iter().all(|it| shift.from <= it.from && it.from < it.to && it.to <= shift.to);
         let problem = if !week.contains(shift.from) {
@@ -176,16 +224,17 @@ impl<'a> Planner<'a> {
         } else if shift.to <= shift.from || shift.to > shift.from + SHIFT_LENGTH_MAX {
             "must end after its start, and within 24 hours"
         } else if !inside || shift.activities.windows(2).any(|it| it[1].from < it[0].to) {
-            "has breaks or training that overlap or lie outside it"
+            "has activities that overlap or lie outside it"
+        } else if shift.activities.iter().any(at_edge) {
+            "begins or ends with a gap"
         } else if shift.activities.len() > ACTIVITY_COUNT_MAX {
-            "has more than 16 breaks and trainings"
+            "has more than 16 activities"
         } else {
-            if shift.activities.iter().all(|it| it.kind != PlannedKind::Break) {
-                let needed =
-                    breaks::needed(&self.work_rules(week, &shift.agent_id), shift.to.since(shift.from));
-                breaks::place(&mut shift, &needed);
+            if !shift.has(PlannedKind::Break) {
+                let rules = self.work_rules(week, &shift.agent_id);
+                breaks::place_needed(&mut shift, &rules);
             }
-            return Ok(shift);
+            return Ok(with_leave(&shift, &self.part_leave_around(week, &shift.agent_id)));
         };
         Err(Rejection::Malformed(format!("the shift of {} {problem}", shift.agent_id)))
     }
@@ -226,6 +275,7 @@ impl<'a> Planner<'a> {
             target: self.target(week, agent_id),
             pattern: self.pattern(week, agent_id),
             leave: self.leave_around(week, agent_id),
+            part_leave: self.part_leave_around(week, agent_id),
             begun: self
                 .roster(week)
                 .shifts_of(agent_id, false)
@@ -268,5 +318,23 @@ impl<'a> Planner<'a> {
         let (before, mut after) = (limits.violations(week, &before), limits.violations(week, &after));
         after.retain(|it| !before.contains(it));
         after
+    }
+}
+
+pub(super) fn shifts_changed(
+    week: &Week,
+    published: bool,
+    removed: Vec<Shift>,
+    added: Vec<Shift>,
+    author: &str,
+) -> WorkforceFact {
+    let (staff_group_id, week) = (week.staff_group_id.clone(), week.monday.to_string());
+    WorkforceFact::ShiftsChanged {
+        staff_group_id,
+        week,
+        published,
+        removed,
+        added,
+        author: author.to_owned(),
     }
 }

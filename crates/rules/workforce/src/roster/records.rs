@@ -2,8 +2,8 @@
 
 use std::collections::BTreeSet;
 
-use trunkline_model::facts::workforce::{ExcuseReason, RequestStatus, Shift, WorkPattern};
-use trunkline_model::vocabulary::{AgentId, Millis, StaffGroupId, Timestamp};
+use trunkline_model::facts::workforce::{ExcuseReason, PlannedKind, RequestStatus, Shift, WorkPattern};
+use trunkline_model::vocabulary::{AbsenceId, AgentId, LeaveTypeId, Millis, StaffGroupId, Timestamp};
 
 /// No shift is longer.
 pub(super) const SHIFT_LENGTH_MAX: Millis = Millis::from_secs(24 * 3_600);
@@ -67,6 +67,33 @@ pub struct Absence {
     pub from: Timestamp,
     pub to: Timestamp,
     pub status: RequestStatus,
+    pub leave_type_id: Option<LeaveTypeId>,
+    pub part_day: bool,
+}
+
+impl Absence {
+    /// Whole days take the shifts that start on them, and a part of a day takes from a shift that it overlaps.
+    pub(super) fn concerns(&self, shift: &Shift) -> bool {
+        shift.from < self.to && if self.part_day { self.from < shift.to } else { self.from <= shift.from }
+    }
+}
+
+/// An absence with its id, and its approval if it ever had one.
+#[derive(Debug, Clone)]
+pub struct Leave {
+    pub absence_id: AbsenceId,
+    pub absence: Absence,
+    pub(super) approval: Option<LeaveApproval>,
+}
+
+/// An agent's own allowance of a leave type. A later one for the same year replaces it.
+#[derive(Debug, Clone)]
+pub(super) struct Allowance {
+    pub year: u16,
+    /// `None` for that of the leave type.
+    pub day_hundredths: Option<u16>,
+    /// It also applies to later years.
+    pub recurring: bool,
 }
 
 /// What the approval of leave did. It stays when the leave is cancelled, because the shifts do not come back.
@@ -74,8 +101,15 @@ pub struct Absence {
 pub(super) struct LeaveApproval {
     pub approved_at: Timestamp,
     pub cancelled_at: Option<Timestamp>,
-    /// The published shifts that started in the leave.
+    /// The published shifts that the leave concerned.
     pub shifts: Vec<Shift>,
+}
+
+impl LeaveApproval {
+    /// Whether the planner knew of the leave when publishing a week, or will.
+    pub fn known(&self, published_at: Option<Timestamp>) -> bool {
+        published_at.is_none_or(|at| self.approved_at <= at && self.cancelled_at.is_none_or(|end| at < end))
+    }
 }
 
 #[derive(Debug, Clone)]
@@ -106,7 +140,9 @@ impl SwapTerms {
             Self::Exchange { given, other_agent_id, taken } => {
                 // Pinned, so that the solver does not undo what the two agreed on.
                 let handed = |(shift, taker): (&Shift, &AgentId)| {
-                    (shift.clone(), Shift { agent_id: taker.clone(), pinned: true, ..shift.clone() })
+                    let mut taken = Shift { agent_id: taker.clone(), pinned: true, ..shift.clone() };
+                    taken.activities.retain(|it| it.kind != PlannedKind::Coaching);
+                    (shift.clone(), taken)
                 };
                 std::iter::once(given).chain(taken).zip([other_agent_id, &given.agent_id]).map(handed).unzip()
             }
@@ -140,7 +176,8 @@ trunkline_model::saved_records! {
     WeekRoster { published, published_at, draft }
     Draft { shifts, seed, move_count }
     ShiftVersion { shift, staff_group_id, since, until }
-    Absence { agent_id, from, to, status }
+    Absence { agent_id, from, to, status, leave_type_id, part_day }
+    Allowance { year, day_hundredths, recurring }
     LeaveApproval { approved_at, cancelled_at, shifts }
     PatternVersion { pattern, set_at }
     Swap { terms, status }

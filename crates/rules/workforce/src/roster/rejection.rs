@@ -1,6 +1,6 @@
 //! Why a change of a roster is refused.
 
-use trunkline_model::vocabulary::{AgentId, QueueId, StaffGroupId};
+use trunkline_model::vocabulary::{AgentId, LeaveTypeId, QueueId, StaffGroupId};
 
 use super::Violation;
 
@@ -13,6 +13,8 @@ pub enum Rejection {
     UnknownAgent(AgentId),
     #[error("the staff group has no queue {0}")]
     UnknownQueue(QueueId),
+    #[error("there is no leave type {0}")]
+    UnknownLeaveType(LeaveTypeId),
     #[error("there is no such request")]
     UnknownRequest,
     #[error("{0}")]
@@ -23,6 +25,8 @@ pub enum Rejection {
     NoDraft,
     #[error("{}", broken(.0))]
     RulesBroken(Vec<Violation>),
+    #[error("the leave exceeds a limit: {}", Vec::from_iter(.0.iter().map(|it| it.detail.as_str())).join("; "))]
+    LimitsExceeded(Vec<Violation>),
     #[error("{0}")]
     NotPossible(&'static str),
     #[error(

@@ -1,4 +1,4 @@
-//! Leave, swaps and offered shifts.
+//! Swaps and offered shifts, and the answers to all requests.
 //!
 //! ```text
 //! leave  requested ─ planner ─► approved | declined        offer  requested ─ agent ─► approved | declined
@@ -6,23 +6,34 @@
 //! ```
 //! A request can be withdrawn while it is open. Rules are checked when it is made, and again when it takes effect.
 
-use trunkline_model::facts::calendar::parse_date;
 use trunkline_model::facts::workforce::RequestStatus::{Accepted, Approved, Declined, Requested, Withdrawn};
-use trunkline_model::facts::workforce::{PlannedActivity, RequestStatus, Shift, WorkforceFact};
+use trunkline_model::facts::workforce::{PlannedKind, RequestStatus, Shift, WorkforceFact};
 use trunkline_model::vocabulary::{AbsenceId, AgentId, Millis, SwapId, Timestamp};
 
-use super::week::{DAY, Week, instant, plausible};
-use super::{Absence, Cover, Need, Planner, Rejection, Rule, Shortfall, Swap, SwapTerms, Violation};
+use super::leave::cut_out;
+use super::planner::shifts_changed;
+use super::week::Week;
+use super::{
+    Absence, Cover, LeaveLimits, Need, Planner, Rejection, Rule, Shortfall, Swap, SwapTerms, Violation,
+};
 use crate::skills::Eligibility;
 
 /// The most open requests of one kind that an agent may have.
-const OPEN_COUNT_MAX: usize = 50;
+pub(super) const OPEN_COUNT_MAX: usize = 50;
 /// The most swaps that are proposed for one shift.
 const OPTION_COUNT_MAX: usize = 100;
-const TOO_MANY: Rejection = Rejection::NotPossible("an agent has at most 50 open requests of a kind");
+pub(super) const TOO_MANY: Rejection =
+    Rejection::NotPossible("an agent has at most 50 open requests of a kind");
 const CLOSED: Rejection = Rejection::NotPossible("the request is no longer open");
 
-type Decision = Result<Vec<WorkforceFact>, Rejection>;
+pub(super) type Decision = Result<Vec<WorkforceFact>, Rejection>;
+
+/// A planner's answer to a request.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub enum Verdict {
+    Approved(LeaveLimits),
+    Declined,
+}
 
 /// The id of leave, of a swap or of an offered shift.
 #[derive(Debug, Clone)]
@@ -44,49 +55,6 @@ impl std::str::FromStr for RequestId {
 }
 
 impl<'a> Planner<'a> {
-    /// Asks for whole days of leave. With `approved`, a planner records them, also for past days.
-    ///
-    /// # Errors
-    /// When the agent is unknown, the dates are malformed, or the days overlap other leave.
-    pub fn request_leave(
-        &self,
-        absence_id: AbsenceId,
-        agent_id: &AgentId,
-        dates: [&str; 2],
-        approved: bool,
-        author: &str,
-    ) -> Decision {
-        self.directory.agent(agent_id, self.now).ok_or_else(|| Rejection::UnknownAgent(agent_id.clone()))?;
-        let [first, last] = dates.map(|it| {
-            parse_date(it).map_err(|error| Rejection::Malformed(error.to_string())).and_then(plausible)
-        });
-        let (first, last) = (first?, last?);
-        let (from, to) =
-            (instant(&self.zone, first, 0), instant(&self.zone, last.tomorrow().unwrap_or(last), 0));
-        if last < first || to.since(from) > Millis(367 * DAY.0) {
-            return Err(Rejection::Malformed(
-                "the last day must be from the first day to a year later".to_owned(),
-            ));
-        }
-        if !approved {
-            if from + DAY <= self.now {
-                return Err(Rejection::NotPossible("leave cannot begin before today"));
-            }
-            if [Requested, Approved].iter().any(|status| !self.leave(agent_id, *status, from, to).is_empty())
-            {
-                return Err(Rejection::NotPossible("these days overlap leave that is requested or approved"));
-            }
-            if self.leave(agent_id, Requested, self.now, Timestamp(i64::MAX)).len() >= OPEN_COUNT_MAX {
-                return Err(TOO_MANY);
-            }
-        }
-        let (agent_id, author) = (agent_id.clone(), author.to_owned());
-        let absence = Absence { agent_id: agent_id.clone(), from, to, status: Requested };
-        let granted = if approved { self.grant_leave(&absence_id, &absence, &author) } else { Vec::new() };
-        Ok([vec![WorkforceFact::AbsenceRequested { absence_id, agent_id, from, to, author }], granted]
-            .concat())
-    }
-
     /// Asks a colleague to take the shift that starts at `from`, in exchange for the one at `other_from` if that is given.
     ///
     /// # Errors
@@ -152,7 +120,7 @@ impl<'a> Planner<'a> {
         for other_id in self.members(&week).into_iter().filter(|it| *it != agent_id) {
             let theirs: Vec<&Shift> = self.roster(&week).shifts_of(other_id, false).collect();
             match theirs.iter().find(|it| week.day_of(it.from) == day) {
-                Some(same_day) if (same_day.from, same_day.to) == (given.from, given.to) => {}
+                Some(same_day) if same_day.same_times(given) => {}
                 Some(same_day) => options.push((other_id, Some(*same_day))),
                 None => {
                     options.extend(theirs.into_iter().map(Some).chain([None]).map(|taken| (other_id, taken)))
@@ -259,20 +227,21 @@ impl<'a> Planner<'a> {
         &self,
         agent_id: &AgentId,
         request_id: &RequestId,
-        approved: bool,
+        verdict: Verdict,
         author: &str,
     ) -> Decision {
+        let approved = verdict != Verdict::Declined;
         match request_id {
             RequestId::Absence(absence_id) => {
                 let absence = self.absence(agent_id, absence_id)?;
-                match (absence.status, approved) {
-                    (Requested, true) => Ok(self.grant_leave(absence_id, &absence, author)),
-                    (Requested | Approved, false) => Ok(vec![WorkforceFact::AbsenceDecided {
-                        absence_id: absence_id.clone(),
-                        status: Declined,
-                        author: author.to_owned(),
-                    }]),
-                    (Approved, true) | (Declined, false) => Ok(Vec::new()),
+                match (absence.status, verdict) {
+                    (Requested, Verdict::Approved(limits)) => {
+                        self.grant_leave(absence_id, &absence, limits, author)
+                    }
+                    (Requested | Approved, Verdict::Declined) => {
+                        Ok(self.decline_leave(absence_id, &absence, author))
+                    }
+                    (Approved, Verdict::Approved(_)) | (Declined, Verdict::Declined) => Ok(Vec::new()),
                     _ => Err(CLOSED),
                 }
             }
@@ -323,9 +292,15 @@ impl<'a> Planner<'a> {
         let (removed, added) = match request_id {
             RequestId::Swap(swap_id) => self.rosters.swap(swap_id)?.terms.changes(),
             RequestId::Absence(absence_id) => {
-                let Absence { agent_id, from, to, .. } = self.rosters.absence(absence_id)?;
-                let shifts = self.roster(week).shifts_of(&agent_id, false);
-                (shifts.filter(|it| (from..to).contains(&it.from)).cloned().collect(), Vec::new())
+                let absence = self.rosters.absence(absence_id)?;
+                let shifts = self.roster(week).shifts_of(&absence.agent_id, false);
+                let removed: Vec<Shift> = shifts.filter(|it| absence.concerns(it)).cloned().collect();
+                let rest = removed
+                    .iter()
+                    .filter(|_| absence.part_day)
+                    .map(|it| cut_out(it.clone(), (absence.from, absence.to)));
+                let added = rest.collect();
+                (removed, added)
             }
         };
         // A swap whose shift is gone, or in another week, changes nothing here.
@@ -351,48 +326,11 @@ impl<'a> Planner<'a> {
             vec![WorkforceFact::SwapDecided { swap_id: swap_id.clone(), status, author: author.to_owned() }];
         if matches!(status, Accepted | Approved) {
             let change = self.carry_out(&swap.terms, author)?;
-            facts.extend((status == Approved).then_some(change));
+            if status == Approved {
+                facts.extend(change);
+            }
         }
         Ok(facts)
-    }
-
-    /// Approves leave, and removes what is not yet past of the published shifts that start in it.
-    fn grant_leave(&self, absence_id: &AbsenceId, absence: &Absence, author: &str) -> Vec<WorkforceFact> {
-        let decided = WorkforceFact::AbsenceDecided {
-            absence_id: absence_id.clone(),
-            status: Approved,
-            author: author.to_owned(),
-        };
-        let removals = self.rosters.shifts_in(absence).filter(|it| self.now < it.shift.to).filter_map(|it| {
-            let week = self.week_at(&it.staff_group_id, it.shift.from).ok()?;
-            let worked = part_before(&it.shift, self.now);
-            Some(shifts_changed(&week, true, vec![it.shift.clone()], Vec::from_iter(worked), author))
-        });
-        std::iter::once(decided).chain(removals).chain(self.clear_drafts(absence, author)).collect()
-    }
-
-    /// Removes the shifts in an absence that only a draft has.
-    fn clear_drafts(&self, absence: &Absence, author: &str) -> Vec<WorkforceFact> {
-        let days =
-            (absence.from.max(self.now - DAY).0..absence.to.0 + DAY.0).step_by(DAY.0 as usize).map(Timestamp);
-        let mut weeks: Vec<Week> = Vec::new();
-        for at in days {
-            let group = self.group_at(&absence.agent_id, at.max(self.now));
-            let seen = weeks.last().is_some_and(|it| it.contains(at) && Some(&it.staff_group_id) == group);
-            weeks.extend(group.filter(|_| !seen).and_then(|it| self.week_at(it, at).ok()));
-        }
-        let clear = |week: &Week| {
-            let roster = self.roster(week);
-            let absent = |it: &&Shift| {
-                (absence.from..absence.to).contains(&it.from)
-                    && self.now < it.to
-                    && !roster.published.contains(*it)
-            };
-            let removed: Vec<Shift> =
-                roster.shifts_of(&absence.agent_id, true).filter(absent).cloned().collect();
-            (!removed.is_empty()).then(|| shifts_changed(week, false, removed, Vec::new(), author))
-        };
-        weeks.iter().filter_map(clear).collect()
     }
 
     /// An agent's published shift that is not over, and its week.
@@ -416,8 +354,8 @@ impl<'a> Planner<'a> {
         }
     }
 
-    /// The change of the published roster that a swap makes.
-    fn carry_out(&self, terms: &SwapTerms, author: &str) -> Result<WorkforceFact, Rejection> {
+    /// The changes of the rosters that a swap makes.
+    fn carry_out(&self, terms: &SwapTerms, author: &str) -> Decision {
         let (removed, added) = terms.changes();
         let week = self.week_of(terms)?;
         if let Some(gone) = removed.iter().find(|it| !self.roster(&week).published.contains(*it)) {
@@ -425,6 +363,9 @@ impl<'a> Planner<'a> {
         }
         if removed.iter().any(|it| it.from <= self.now) {
             return Err(Rejection::NotPossible("a shift that has begun cannot be swapped"));
+        }
+        if removed.iter().any(|it| it.has(PlannedKind::Leave)) {
+            return Err(Rejection::NotPossible("a shift with leave in it cannot be swapped"));
         }
         let mut agents = vec![&terms.shift().agent_id, terms.addressee()];
         agents.dedup();
@@ -437,11 +378,19 @@ impl<'a> Planner<'a> {
         violations.extend(
             removed.iter().zip(&added).filter_map(|(old, new)| self.skill_violation(&week, old, new)),
         );
-        if violations.is_empty() {
-            Ok(shifts_changed(&week, true, removed, added, author))
-        } else {
-            Err(Rejection::RulesBroken(violations))
+        if !violations.is_empty() {
+            return Err(Rejection::RulesBroken(violations));
         }
+        // The fold takes a shift out of the draft only if the planner has not changed it there.
+        let edited = |given: &Shift| {
+            let (drafted, day) =
+                (self.roster(&week).shifts_of(&given.agent_id, true), week.day_of(given.from));
+            Vec::from_iter(drafted.filter(|it| *it != given && week.day_of(it.from) == day).cloned())
+        };
+        let edited: Vec<Shift> =
+            removed.iter().flat_map(edited).filter(|it| !self.roster(&week).published.contains(it)).collect();
+        let of_draft = (!edited.is_empty()).then(|| shifts_changed(&week, false, edited, Vec::new(), author));
+        Ok(of_draft.into_iter().chain([shifts_changed(&week, true, removed, added, author)]).collect())
     }
 
     /// The agent who takes over a shift must be able to do some of its work.
@@ -462,31 +411,5 @@ impl<'a> Planner<'a> {
             rule: Rule::Skills,
             detail: "the two agents serve no queue in common".to_owned(),
         })
-    }
-}
-
-/// A shift up to the last whole minute before an instant; `None` when it has not begun by then.
-fn part_before(shift: &Shift, at: Timestamp) -> Option<Shift> {
-    let to = at.floor_to(Millis::from_secs(60));
-    let begun = shift.activities.iter().filter(|it| it.from < to);
-    let activities = begun.map(|it| PlannedActivity { to: it.to.min(to), ..*it }).collect();
-    (shift.from < to).then(|| Shift { to, activities, ..shift.clone() })
-}
-
-fn shifts_changed(
-    week: &Week,
-    published: bool,
-    removed: Vec<Shift>,
-    added: Vec<Shift>,
-    author: &str,
-) -> WorkforceFact {
-    let (staff_group_id, week) = (week.staff_group_id.clone(), week.monday.to_string());
-    WorkforceFact::ShiftsChanged {
-        staff_group_id,
-        week,
-        published,
-        removed,
-        added,
-        author: author.to_owned(),
     }
 }

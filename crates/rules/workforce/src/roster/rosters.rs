@@ -6,10 +6,11 @@ use jiff::civil::Date;
 use trunkline_model::facts::workforce::{PatternDay, Shift};
 use trunkline_model::kernel::Saved;
 use trunkline_model::kernel::rows::{Order, Rows, below, between, end_of, read};
-use trunkline_model::vocabulary::{AbsenceId, AgentId, Millis, StaffGroupId, SwapId, Timestamp};
+use trunkline_model::vocabulary::{AbsenceId, AgentId, LeaveTypeId, Millis, StaffGroupId, SwapId, Timestamp};
 
 use super::records::{
-    Absence, Excuse, LeaveApproval, PatternVersion, SHIFT_LENGTH_MAX, ShiftVersion, Swap, WeekRoster,
+    Absence, Allowance, Excuse, Leave, LeaveApproval, PatternVersion, SHIFT_LENGTH_MAX, ShiftVersion, Swap,
+    WeekRoster,
 };
 
 /// A key that sorts by time. No roster lies before 1970.
@@ -24,6 +25,7 @@ pub struct Rosters<'a> {
     patterns: RowCache<Vec<PatternVersion>>,
     publications: RowCache<Option<Timestamp>>,
     versions: RowCache<Vec<Vec<ShiftVersion>>>,
+    leave: RowCache<Vec<Leave>>,
 }
 
 impl<'a> Rosters<'a> {
@@ -34,6 +36,7 @@ impl<'a> Rosters<'a> {
             patterns: RowCache::default(),
             publications: RowCache::default(),
             versions: RowCache::default(),
+            leave: RowCache::default(),
         }
     }
 
@@ -104,19 +107,28 @@ impl<'a> Rosters<'a> {
         read(self.rows, &format!("absence/{absence_id}"))
     }
 
-    /// The published shifts that start in an absence. A shift belongs to the day on which it starts.
+    /// The published shifts that an absence concerns.
     pub fn shifts_in<'s>(&'s self, absence: &Absence) -> impl Iterator<Item = &'s ShiftVersion> + use<'s> {
-        let from = absence.from;
-        self.shifts_of(&absence.agent_id, from, absence.to).filter(move |it| from <= it.shift.from)
+        let absence = absence.clone();
+        self.shifts_of(&absence.agent_id, absence.from, absence.to)
+            .filter(move |it| absence.concerns(&it.shift))
     }
 
-    pub(super) fn leave_approval(&self, absence_id: &AbsenceId) -> Option<LeaveApproval> {
-        read(self.rows, &format!("absence-approval/{absence_id}"))
+    /// An agent's leave of any status that ends after `at`, by id.
+    pub fn leave_after(&self, agent_id: &AgentId, at: Timestamp) -> &[Leave] {
+        let index = format!("absence-end/{agent_id}");
+        let with_approval = |(absence_id, absence)| {
+            let approval: Option<LeaveApproval> = read(self.rows, &format!("absence-approval/{absence_id}"));
+            Leave { absence_id, absence, approval }
+        };
+        let load =
+            || self.ending_after(&index, at, |id| self.absence(id)).into_iter().map(with_approval).collect();
+        self.leave.get(&timed(&index, at), load).as_slice()
     }
 
-    /// An agent's requests for leave that ends after `at`, by id.
-    pub fn absences_after(&self, agent_id: &AgentId, at: Timestamp) -> Vec<(AbsenceId, Absence)> {
-        self.ending_after(&format!("absence-end/{agent_id}"), at, |id| self.absence(id))
+    /// In the order in which they were set.
+    pub(super) fn allowances(&self, agent_id: &AgentId, leave_type_id: &LeaveTypeId) -> Vec<Allowance> {
+        read(self.rows, &format!("allowances/{agent_id}/{leave_type_id}")).unwrap_or_default()
     }
 
     pub fn swap(&self, swap_id: &SwapId) -> Option<Swap> {

@@ -1,6 +1,6 @@
 //! The shifts that templates give on the days of a week.
 
-use trunkline_model::facts::workforce::Shift;
+use trunkline_model::facts::workforce::{PlannedActivity, PlannedKind, Shift};
 use trunkline_model::facts::{ShiftTemplate, WorkRules};
 use trunkline_model::vocabulary::{AgentId, Millis, Timestamp};
 
@@ -34,9 +34,31 @@ impl TemplateStart<'_> {
     }
 
     /// Both ends go by the local clock, so that shifts still meet in the night of a clock change.
-    pub fn span(self, week: &Week, day: i32) -> (Timestamp, Timestamp) {
-        let length = (self.template.length_ms.0 / 60_000) as u16;
-        (week.reaching(day, self.minute), week.reaching(day, self.minute + length))
+    fn span(self, week: &Week, day: i32) -> (Timestamp, Timestamp) {
+        (self.by_clock(week, day, Millis::ZERO), self.by_clock(week, day, self.template.length_ms))
+    }
+
+    fn by_clock(self, week: &Week, day: i32, offset: Millis) -> Timestamp {
+        week.reaching(day, self.minute + (offset.0 / 60_000) as u16)
+    }
+
+    /// The gap of a split shift, by the time of each offset from the start.
+    fn gap(self, time: impl Fn(Millis) -> Timestamp) -> Option<PlannedActivity> {
+        let ShiftTemplate { gap_ms, gap_after_ms, length_ms, .. } = *self.template;
+        let times = (gap_ms > Millis::ZERO)
+            .then(|| [Millis::ZERO, gap_after_ms, gap_after_ms + gap_ms, length_ms].map(time))?;
+        // A clock change can take a short part away.
+        times.is_sorted_by(|one, next| one < next).then_some(PlannedActivity {
+            from: times[1],
+            to: times[2],
+            kind: PlannedKind::Gap,
+        })
+    }
+
+    /// Whether the agent of a day's shift is on duty at an instant.
+    pub fn covers(self, week: &Week, day: i32, at: Timestamp) -> bool {
+        let ((from, to), gap) = (self.span(week, day), self.gap(|it| self.by_clock(week, day, it)));
+        (from..to).contains(&at) && gap.is_none_or(|it| !(it.from..it.to).contains(&at))
     }
 
     /// The shift of a day. One that a clock change makes longer gets the longer breaks that it needs. If it breaks a rule even
@@ -44,20 +66,24 @@ impl TemplateStart<'_> {
     pub fn shift(self, week: &Week, day: i32, agent_id: &AgentId, rules: &WorkRules) -> Shift {
         let (from, to) = self.span(week, day);
         let own: Vec<Millis> = self.template.breaks.iter().map(|it| it.length_ms).collect();
-        let until = |to: Timestamp, own: &[Millis]| {
-            let mut shift =
-                Shift { agent_id: agent_id.clone(), from, to, activities: Vec::new(), pinned: false };
+        let until = |to: Timestamp, gap: Option<PlannedActivity>, own: &[Millis]| {
+            let activities = Vec::from_iter(gap);
+            let mut shift = Shift { agent_id: agent_id.clone(), from, to, activities, pinned: false };
             match own {
-                [] => breaks::place(&mut shift, &breaks::needed(rules, to.since(from))),
+                [] => breaks::place_needed(&mut shift, rules),
                 own => breaks::place(&mut shift, own),
             }
             shift
         };
         let legal = |it: &Shift| length_problems(rules, it).is_empty();
-        let usual = until(from + self.template.length_ms, &own);
+        let usual = until(from + self.template.length_ms, self.gap(|it| from + it), &own);
         if usual.to == to || to <= from || to > from + SHIFT_LENGTH_MAX || !legal(&usual) {
             return usual;
         }
-        [until(to, &own), until(to, &[])].into_iter().find(legal).unwrap_or(usual)
+        let gap = self.gap(|it| self.by_clock(week, day, it));
+        let kept_gap = |it: &Shift| it.has(PlannedKind::Gap) == usual.has(PlannedKind::Gap);
+        let by_clock =
+            [until(to, gap, &own), until(to, gap, &[])].into_iter().find(|it| legal(it) && kept_gap(it));
+        by_clock.unwrap_or(usual)
     }
 }

@@ -11,7 +11,9 @@ use trunkline_model::kernel::{Rng, replay};
 use trunkline_model::samples::{self, id};
 use trunkline_model::vocabulary::{Clause, Millis, SkillId, SkillLevel, Timestamp};
 use trunkline_workforce_rules::forecast::{StaffedQueue, StaffingRules};
-use trunkline_workforce_rules::roster::{Need, Planner, QUARTER, SolverOptions, Week};
+use trunkline_workforce_rules::roster::{
+    LeaveLimits, LeaveOrigin, LeaveRequest, Need, Planner, QUARTER, SolverOptions, Week,
+};
 use trunkline_workforce_rules::skills::SkillMap;
 
 use super::task::{DAY, Task, TaskAgent, TaskNeed, TaskShift, Work};
@@ -58,12 +60,17 @@ impl Centre {
                 continue;
             };
             let dates = [first, last].map(|day| week.date(*day as i32).to_string());
+            let request = LeaveRequest {
+                agent_id: definition.agent_id.clone(),
+                dates,
+                leave_type_id: None,
+                minutes: None,
+            };
             let facts = Planner::new(&rows, &directory, NOW)
                 .request_leave(
                     id(&format!("abs_{nth}")),
-                    &definition.agent_id,
-                    [&dates[0], &dates[1]],
-                    true,
+                    &request,
+                    LeaveOrigin::Planner(LeaveLimits::Kept),
                     "",
                 )
                 .map_err(|it| it.to_string())?;
@@ -204,6 +211,8 @@ fn directory(agents: &[Agent]) -> Directory {
         breaks: Vec::new(),
         staff_group_ids: Vec::new(),
         work_rule_ids: Vec::new(),
+        gap_ms: Millis::ZERO,
+        gap_after_ms: Millis::ZERO,
     };
     let operator = Operator {
         staff_groups: vec![StaffGroup::new(

@@ -22,8 +22,9 @@ use crate::support::until;
 use crate::ua::Ua;
 
 /// The id fields for which Beta has no object, and why.
-const WITHOUT_OBJECT: [(&str, &str); 10] = [
+const WITHOUT_OBJECT: [(&str, &str); 11] = [
     ("view_id", "a view is a person's, and `other_persons_view` tries it"),
+    ("leave_type_id", "a leave type is the operator's, and the same for all companies"),
     ("command_id", "the client chooses it"),
     ("external_id", "the client chooses it"),
     ("instance_id", "the client chooses it"),

@@ -1,7 +1,7 @@
 //! Moves the breaks of a draft to where their agents' skills are missed least.
 
 use trunkline_model::facts::WorkRules;
-use trunkline_model::facts::workforce::Shift;
+use trunkline_model::facts::workforce::{PlannedKind, Shift};
 use trunkline_model::vocabulary::{Millis, Timestamp};
 use trunkline_solver::Demand;
 
@@ -36,8 +36,9 @@ pub(super) fn move_breaks(week: &Week, demand: &[Vec<Demand>], shifts: &mut [Pla
     let planned: Vec<_> = shifts.iter().map(|it| it.shift.activities.clone()).collect();
     for _ in 0..PASS_COUNT {
         for (PlannedShift { shift, curves, rules }, planned) in shifts.iter_mut().zip(&planned) {
-            let Some(rules) = rules else { continue };
-            for (nth, planned) in planned.iter().enumerate() {
+            // A break that moved out of leave would put work into it.
+            let Some(rules) = rules.filter(|_| !shift.has(PlannedKind::Leave)) else { continue };
+            for (nth, planned) in planned.iter().enumerate().filter(|it| it.1.kind == PlannedKind::Break) {
                 let current = shift.activities[nth];
                 add(&mut present, curves, (current.from, current.to), 1);
                 let saving = |from: Timestamp, to: Timestamp| -> i64 {

@@ -2,9 +2,11 @@
 //!
 //! The solver chooses shifts whose breaks divide the work evenly. `break_times.rs` then moves the breaks. `demand.rs` has the costs of
 //! missing the need, `person.rs` one agent's rules and hours, and `wishes.rs` the costs of a week that suits an agent badly.
+//! `part_leave.rs` chooses the shifts from which leave takes a part.
 
 mod break_times;
 mod demand;
+mod part_leave;
 mod person;
 mod wishes;
 
@@ -73,7 +75,7 @@ pub struct SolverInput {
     options: Vec<ShiftOption>,
     /// One for each person of the problem.
     agents: Vec<PlannedAgent>,
-    /// The shifts that are pinned or have begun.
+    /// The shifts that are pinned, have begun, or have an appointment such as a meeting.
     kept: Vec<Shift>,
     /// What an approved request can change while the solver runs.
     published: BTreeSet<Shift>,
@@ -84,7 +86,8 @@ struct PlannedAgent {
     agent_id: AgentId,
     rules: WorkRules,
     leave: Vec<(Timestamp, Timestamp)>,
-    /// The fixed shifts of its pattern that the week gets.
+    part_leave: Vec<(Timestamp, Timestamp)>,
+    /// The shifts that are placed before the search: those of its pattern, and those with leave in them.
     fixed: Vec<Shift>,
     /// The published shifts that may stay as they are, by day.
     reusable: BTreeMap<usize, (Choice, Shift)>,
@@ -155,7 +158,7 @@ impl Planner<'_> {
             self.roster(week).shifts(true).iter().filter(|it| self.is_kept(it)).cloned().collect();
         let (swapped, wishes) =
             (self.swapped_days(week), Wishes::of_all(self, week, &members, choices.priority));
-        let equal_share = equal_share(week, need, &limits);
+        let (equal_share, needed) = (equal_share(week, need, &limits), need.total());
         let (mut people, mut agents) = (Vec::new(), Vec::new());
         for ((agent_id, limits), wishes) in limits.iter().zip(wishes) {
             let rule_set = rule_sets.iter().position(|it| **it == limits.rules).unwrap_or(0);
@@ -169,6 +172,7 @@ impl Planner<'_> {
                 options,
                 usable,
                 equal_share,
+                needed: &needed,
                 swapped: &swapped,
             };
             let profiles = (0..7).map(|day| need.skills.profile(agent_id, week.midnight(day))).collect();
@@ -213,7 +217,7 @@ impl Planner<'_> {
     }
 
     fn is_kept(&self, shift: &Shift) -> bool {
-        shift.pinned || shift.from <= self.now
+        shift.pinned || shift.from <= self.now || shift.activities.iter().any(|it| it.kind.is_work())
     }
 }
 
@@ -225,7 +229,10 @@ impl SolverInput {
 
     /// Whether the published shifts and the approved leave are still those of the input.
     pub fn is_current(&self, planner: &Planner<'_>) -> bool {
-        let same_leave = |it: &PlannedAgent| planner.leave_around(&self.week, &it.agent_id) == it.leave;
+        let same_leave = |it: &PlannedAgent| {
+            planner.leave_around(&self.week, &it.agent_id) == it.leave
+                && planner.part_leave_around(&self.week, &it.agent_id) == it.part_leave
+        };
         planner.roster(&self.week).published == self.published && self.agents.iter().all(same_leave)
     }
 

@@ -33,6 +33,8 @@ pub(super) struct PersonInput<'a> {
     pub usable: &'a [[bool; 7]],
     /// The hours of each agent without a contract, if they share equally what the contracts leave of the need.
     pub equal_share: Millis,
+    /// The agents of all skills that each quarter-hour needs.
+    pub needed: &'a [u32],
     /// The agents and days of [`Planner::swapped_days`].
     pub swapped: &'a BTreeSet<(AgentId, i32)>,
 }
@@ -47,7 +49,12 @@ impl PersonInput<'_> {
         let Self { planner, week, agent_id, limits, .. } = *self;
         let mut given = planner.shifts_around(week, agent_id, true);
         given.retain(|it| planner.is_kept(it) || !planner.roster(week).shifts(true).contains(*it));
-        let fixed = self.fixed_shifts(&given);
+        let mut fixed = self.fixed_shifts(&given);
+        for span in &limits.part_leave {
+            let before: Vec<&Shift> = given.iter().copied().chain(&fixed).collect();
+            let shift = self.shift_for_leave(*span, &before);
+            fixed.extend(shift);
+        }
         given.extend(&fixed);
         let coming = self.coming_fixed_shifts(&given);
         given.extend(&coming);
@@ -68,7 +75,7 @@ impl PersonInput<'_> {
             }
         }
         let own = || given.iter().filter(|it| week.contains(it.from));
-        let worked = own().map(|it| (it.work().0 + 59_999) as i32 / 60_000).sum();
+        let worked = own().map(|it| (it.work_and_leave().0 + 59_999) as i32 / 60_000).sum();
         let weekend_open =
             limits.weekend_allowed(week, &given) || given_days.iter().any(|it| (5..7).contains(it));
         let margin = RUN_LENGTH_MAX as i32;
@@ -92,8 +99,8 @@ impl PersonInput<'_> {
             leave_days: (-7..14).filter(|day| limits.on_leave(week.midnight(*day))).collect(),
             start,
         };
-        let (rules, leave) = (limits.rules.clone(), limits.leave.clone());
-        (person, PlannedAgent { agent_id: agent_id.clone(), rules, leave, fixed, reusable })
+        let AgentLimits { rules, leave, part_leave, .. } = limits.clone();
+        (person, PlannedAgent { agent_id: agent_id.clone(), rules, leave, part_leave, fixed, reusable })
     }
 
     /// Adds the cost of each choice of an open day. Returns the choice that keeps the day's published shift, and that shift.
@@ -105,9 +112,7 @@ impl PersonInput<'_> {
     ) -> Option<(Choice, Shift)> {
         let Self { planner, week, limits, .. } = *self;
         let (published, rest) = (self.published(day), limits.rules.rest_ms_min);
-        let same = |it: &Shift| {
-            published.is_some_and(|old| (old.from, old.to, old.work()) == (it.from, it.to, it.work()))
-        };
+        let same = |it: &Shift| published.is_some_and(|old| old.same_times(it) && old.work() == it.work());
         let change_cost =
             |changed: bool| i32::from(changed && planner.roster(week).published_at.is_some()) * CHANGE_COST;
         let (off_cost, other_cost) = (change_cost(published.is_some()), change_cost(true));
@@ -195,7 +200,7 @@ impl PersonInput<'_> {
         coming
     }
 
-    fn new_violation(&self, given: &[&Shift], added: &[Shift]) -> Option<Violation> {
+    pub(super) fn new_violation(&self, given: &[&Shift], added: &[Shift]) -> Option<Violation> {
         let violations = |added: &[Shift]| {
             let mut all: Vec<&Shift> = given.iter().copied().chain(added).collect();
             all.sort_by_key(|it| it.from);

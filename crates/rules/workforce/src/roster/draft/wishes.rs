@@ -2,7 +2,7 @@
 
 use std::collections::BTreeSet;
 
-use trunkline_model::facts::workforce::{PatternDayKind, RequestStatus, Shift};
+use trunkline_model::facts::workforce::{PatternDayKind, PlannedKind, RequestStatus, Shift};
 use trunkline_model::vocabulary::{AgentId, Timestamp};
 
 use super::{Priority, ShiftOption};
@@ -10,8 +10,8 @@ use crate::roster::patterns::{ShiftCounts, WeekPattern};
 use crate::roster::week::local;
 use crate::roster::{Planner, Week};
 
-/// Of a shift during leave that is requested and not yet decided.
-const REQUESTED_LEAVE_COST: i32 = 5_000;
+/// Of a shift during leave that is requested and not yet decided: more than a preference.
+const REQUESTED_LEAVE_COST: i32 = 7_000;
 /// Of a shift against a preference: more than a weekend and its share together.
 const PREFERENCE_COST: i32 = 6_000;
 /// Of a night or weekend shift for the agent with the largest share of them so far. It is nothing for the one with the smallest.
@@ -20,6 +20,8 @@ const SHARE_COST: i32 = 4_000;
 pub(super) const WEEKEND_COST: i32 = 1_000;
 /// Of a single day off between working days.
 const SINGLE_DAY_OFF_COST: i32 = 1_000;
+/// Of a split shift, so that it is chosen only where it covers more.
+const SPLIT_COST: i32 = 2_000;
 /// Of an hour of spread in a week's starts.
 pub(super) const SPREAD_COST: i32 = 400;
 /// An agent's share counts as if it had had so many more shifts with the group's share, so that a new agent has that one.
@@ -68,8 +70,11 @@ impl Wishes {
         let shares =
             i32::from(option.night && !wanted) * self.night_cost + i32::from(day >= 5) * self.weekend_cost;
         let requested = self.requested_leave.iter().any(|(from, to)| (*from..*to).contains(&shift.from));
-        self.weighted(i32::from(!admitted) * PREFERENCE_COST + shares)
-            + i32::from(requested) * REQUESTED_LEAVE_COST
+        self.weighted(
+            i32::from(!admitted) * PREFERENCE_COST
+                + shares
+                + i32::from(shift.has(PlannedKind::Gap)) * SPLIT_COST,
+        ) + i32::from(requested) * REQUESTED_LEAVE_COST
     }
 
     /// An agent with a preference for days off has said where they should be.

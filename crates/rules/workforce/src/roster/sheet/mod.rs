@@ -15,10 +15,26 @@ use super::planner::SHIFT_COUNT_MAX;
 use super::week::Week;
 use super::{Planner, Rejection};
 
-/// The first four are needed.
-pub const COLUMNS: [&str; 7] = ["agent", "date", "start", "end", "breaks", "training", "pinned"];
-const RUSSIAN_COLUMNS: [&str; 7] =
-    ["оператор", "дата", "начало", "конец", "перерывы", "обучение", "закреплена"];
+/// The first four are needed. The last is not read, because leave follows from requests.
+pub const COLUMNS: [&str; 11] = [
+    "agent", "date", "start", "end", "breaks", "training", "pinned", "meetings", "coaching", "gaps", "leave",
+];
+const RUSSIAN_COLUMNS: [&str; 11] = [
+    "оператор",
+    "дата",
+    "начало",
+    "конец",
+    "перерывы",
+    "обучение",
+    "закреплена",
+    "собрания",
+    "коучинг",
+    "разрывы",
+    "отсутствие",
+];
+/// The activities of the last columns. A file has these columns only if its week has such activities.
+const LATER_KINDS: [PlannedKind; 4] =
+    [PlannedKind::Meeting, PlannedKind::Coaching, PlannedKind::Gap, PlannedKind::Leave];
 const PROBLEM_COUNT_MAX: usize = 10;
 
 /// The number of a line, and its cells or why it cannot be split.
@@ -26,7 +42,7 @@ pub type SheetRow = (usize, Result<Vec<String>, String>);
 
 /// The words of a file for people, which names agents by id only where a name would not be read back.
 pub struct SheetWording {
-    pub headings: [&'static str; 7],
+    pub headings: [&'static str; 11],
     pub name: &'static str,
     pub yes: &'static str,
     pub separator: char,
@@ -38,11 +54,21 @@ pub fn write(planner: &Planner<'_>, week: &Week, wording: Option<&SheetWording>)
     let words =
         wording.unwrap_or(&SheetWording { headings: COLUMNS, name: "name", yes: "yes", separator: ',' });
     let mut row = Row::separated_by(words.separator);
-    let head = words.headings.into_iter().fold(&mut row, Row::text).text(words.name).end();
+    let shifts = planner.roster(week).shifts(true);
+    let used = shifts.iter().any(|it| LATER_KINDS.iter().any(|kind| it.has(*kind)));
+    let later = if used { &LATER_KINDS[..] } else { &[] };
+    let (first, last) = words.headings.split_at(COLUMNS.len() - LATER_KINDS.len());
+    let head = first
+        .iter()
+        .chain([&words.name])
+        .chain(&last[..later.len()])
+        .copied()
+        .fold(&mut row, Row::text)
+        .end();
     let clock = |at: Timestamp| cells::clock(week, at);
     // The byte-order mark makes spreadsheets read names as UTF-8.
     let mut text = format!("\u{feff}{head}");
-    for shift in planner.roster(week).shifts(true) {
+    for shift in shifts {
         let name = planner.directory.agent(&shift.agent_id, planner.now).map_or("", |it| &it.name);
         let unique = agents.get(&name.to_lowercase()).is_some_and(|it| *it == [&shift.agent_id]);
         let readable = unique && name.starts_with(char::is_alphabetic);
@@ -51,22 +77,20 @@ pub fn write(planner: &Planner<'_>, week: &Week, wording: Option<&SheetWording>)
             .plain(week.date(week.day_of(shift.from)))
             .plain(clock(shift.from))
             .plain(clock(shift.to));
-        for kind in [PlannedKind::Break, PlannedKind::Training] {
-            let spans = shift
-                .activities
-                .iter()
-                .filter(|it| it.kind == kind)
-                .map(|it| format!("{}-{}", clock(it.from), clock(it.to)));
-            row.plain(spans.collect::<Vec<_>>().join(" "));
-        }
+        let spans = |kind: PlannedKind| {
+            let chosen = shift.activities.iter().filter(|it| it.kind == kind);
+            chosen.map(|it| format!("{}-{}", clock(it.from), clock(it.to))).collect::<Vec<_>>().join(" ")
+        };
         let name = if is_formula(name) { format!("'{name}") } else { name.to_owned() };
-        text += &row.optional(shift.pinned.then_some(words.yes)).text(&name).end();
+        row.plain(spans(PlannedKind::Break)).plain(spans(PlannedKind::Training));
+        row.optional(shift.pinned.then_some(words.yes)).text(&name);
+        text += &later.iter().copied().map(spans).fold(&mut row, Row::plain).end();
     }
     text
 }
 
 /// The place of each of the columns, if a row has the needed headings.
-pub fn headings(cells: &[String]) -> Option<[Option<usize>; 7]> {
+pub fn headings(cells: &[String]) -> Option<[Option<usize>; 11]> {
     let singular = |text: &str| text.trim().to_lowercase().trim_end_matches('s').to_owned();
     let place = |name: &str| cells.iter().position(|it| singular(it) == singular(name));
     let places = [COLUMNS.map(place), RUSSIAN_COLUMNS.map(place)];
@@ -108,7 +132,7 @@ pub fn read(
         problems.truncate(PROBLEM_COUNT_MAX + 1);
     }
     match (problems.is_empty(), shifts.is_empty()) {
-        (true, false) => Ok(shifts),
+        (true, false) => Ok(planner.joined(week, shifts)),
         (true, true) => Err(malformed("the file has no shifts")),
         (false, _) => Err(malformed(&problems.join("; "))),
     }
@@ -160,8 +184,8 @@ impl<'a> SheetReader<'a> {
     }
 
     /// `None` for a row without times, which is a day off.
-    fn listed_shift(&self, cells: [&str; 7]) -> Result<Option<Shift>, String> {
-        let [agent, date, start, end, breaks, training, pinned] = cells;
+    fn listed_shift(&self, cells: [&str; 11]) -> Result<Option<Shift>, String> {
+        let [agent, date, start, end, breaks, training, pinned, meetings, coaching, gaps, _] = cells;
         if is_off(start) && is_off(end) {
             return Ok(None);
         }
@@ -170,7 +194,8 @@ impl<'a> SheetReader<'a> {
         let start = cells::instant(self.week, day, start, self.week.midnight(day))?;
         let at = |text: &str, ends: bool| cells::instant(self.week, day, text, start + Millis(ends.into()));
         let mut activities = Vec::new();
-        for (kind, spans) in [(PlannedKind::Break, breaks), (PlannedKind::Training, training)] {
+        let kinds = [PlannedKind::Break, PlannedKind::Training].into_iter().chain(LATER_KINDS);
+        for (kind, spans) in kinds.zip([breaks, training, meetings, coaching, gaps]) {
             let spans = spans.replace('–', "-").split('-').map(str::trim).collect::<Vec<_>>().join("-");
             for span in spans.split([' ', ',', ';', '\n']).filter(|it| !it.is_empty()) {
                 let (from, to) = span

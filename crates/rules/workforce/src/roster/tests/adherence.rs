@@ -51,6 +51,34 @@ fn adherence_and_conformance_count_as_in_the_manual() {
         AdherenceRules { training_reasons: vec!["coaching".to_owned()], ..AdherenceRules::default() };
     let morning = "09:00,13:00,11:00-11:15";
     for (case, rules, shift, day, expected) in [
+        (
+            "split shift",
+            &usual,
+            "08:00,14:00,,,,,,,10:00-12:00",
+            "08:00 idle,09:50 call,10:10 out,12:05 idle,14:00 out",
+            [240, 5, 0, 245, 240],
+        ),
+        (
+            "on queue in a gap",
+            &outside,
+            "08:00,14:00,,,,,,,10:00-12:00",
+            "08:00 idle,10:30 out,12:00 idle,14:00 out",
+            [270, 30, 0, 270, 240],
+        ),
+        (
+            "meeting",
+            &coaching,
+            "09:00,11:00,,,,,10:00-10:30",
+            "09:00 idle,10:00 coaching,10:20 lunch,10:30 idle,11:00 out",
+            [120, 10, 0, 90, 90],
+        ),
+        (
+            "signed out for coaching",
+            &usual,
+            "09:00,11:00,,,,,,10:00-10:30",
+            "09:00 idle,10:00 out,10:30 idle,11:00 out",
+            [120, 30, 0, 90, 90],
+        ),
         ("late start", &usual, "09:00,10:00", "09:10 idle,10:10 out", [60, 10, 0, 60, 60]),
         ("late start, outside counts", &outside, "09:00,10:00", "09:10 idle,10:10 out", [70, 20, 0, 60, 60]),
         (

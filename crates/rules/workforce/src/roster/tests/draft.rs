@@ -46,7 +46,7 @@ fn a_draft_keeps_rules_leave_and_pinned_shifts_and_names_what_binds() {
     );
     let leave = centre
         .planner()
-        .request_leave(id("abs_one"), &id("agt_ben"), ["2027-03-24", "2027-03-25"], true, "")
+        .request_leave(id("abs_one"), &super::leave("ben 2027-03-24 2027-03-25"), super::RECORDED, "")
         .unwrap();
     centre.fold(leave);
     let pinned = centre.shifts(&week, "cleo,27,16:10,23:50,,,yes").unwrap();

@@ -7,7 +7,7 @@ use trunkline_model::samples::{id, revision};
 use trunkline_model::vocabulary::{Millis, Timestamp};
 
 use super::{Centre, HOUR, agent, definitions, germany, template};
-use crate::roster::{Overtime, RequestId, Rule, Week};
+use crate::roster::{Overtime, RequestId, Rule, Verdict, Week};
 
 fn balanced(hours_max: Option<i64>) -> WorkRules {
     let balance_ms_max = hours_max.map(|it| Millis(it * HOUR));
@@ -167,7 +167,7 @@ fn leave_counts_by_fifths_before_the_week_is_published_and_by_its_shifts_afterwa
 #[test]
 fn a_sick_note_that_is_cancelled_and_recorded_again_keeps_its_hours() {
     let cancel = |centre: &mut Centre, request| {
-        let facts = centre.planner().decide(&id("agt_anna"), &request, false, "").unwrap();
+        let facts = centre.planner().decide(&id("agt_anna"), &request, Verdict::Declined, "").unwrap();
         centre.fold(facts);
         centre.now = centre.now + Millis(1);
     };

@@ -1,14 +1,18 @@
 //! A staff group in Berlin under German rules, in the week whose Sunday has 23 hours.
 
+mod activities;
 mod adherence;
 mod clock_change;
 mod draft;
 mod hours;
+mod leave;
+mod part_leave;
 mod patterns;
 mod requests;
 mod rules;
 mod seeded;
 mod skills;
+mod split;
 mod wishes;
 
 use std::collections::BTreeMap;
@@ -25,9 +29,15 @@ use trunkline_model::samples::{self, id, revision};
 use trunkline_model::vocabulary::{AbsenceId, Millis, Timestamp};
 
 use super::sheet::{self, SheetRow};
-use super::{Need, Overtime, Planner, QUARTER, Rejection, RequestId, SolverOptions, Week};
+use super::week::local;
+use super::{
+    LeaveLimits, LeaveOrigin, LeaveRequest, Need, Overtime, Planner, QUARTER, Rejection, RequestId,
+    SolverOptions, Verdict, Week,
+};
 
 const HOUR: i64 = 3_600_000;
+const RECORDED: LeaveOrigin = LeaveOrigin::Planner(LeaveLimits::Kept);
+const APPROVED: Verdict = Verdict::Approved(LeaveLimits::Kept);
 
 struct Centre {
     directory: Directory,
@@ -53,6 +63,8 @@ fn template(starts: RangeInclusive<u16>, length_minutes: i64) -> ShiftTemplate {
         breaks: Vec::new(),
         staff_group_ids: Vec::new(),
         work_rule_ids: Vec::new(),
+        gap_ms: Millis::ZERO,
+        gap_after_ms: Millis::ZERO,
     }
 }
 
@@ -70,6 +82,26 @@ fn pattern(text: &str) -> Vec<PatternDay> {
         PatternDay { kind, start_minute, end_minute }
     };
     text.split_whitespace().map(day).collect()
+}
+
+/// Leave such as `anna 2027-03-22 2027-03-24`, or `anna 2027-03-22 08:00-12:30 annual` with a type.
+fn leave(text: &str) -> LeaveRequest {
+    let words: Vec<&str> = text.split(' ').collect();
+    let minute = |clock: &str| clock[..2].parse::<u32>().unwrap() * 60 + clock[3..5].parse::<u32>().unwrap();
+    let minutes = words[2].contains(':').then(|| [minute(words[2]), minute(&words[2][6..])]);
+    LeaveRequest {
+        agent_id: id(&format!("agt_{}", words[0])),
+        dates: [words[1], if minutes.is_some() { "" } else { words[2] }].map(str::to_owned),
+        leave_type_id: words.get(3).map(|it| id(&format!("lvt_{it}"))),
+        minutes,
+    }
+}
+
+/// A shift as `08:00-16:30 Break 12:00-12:30`.
+fn shift_text(week: &Week, shift: &Shift) -> String {
+    let span = |from, to| [from, to].map(|at| local(&week.zone, at).strftime("%H:%M").to_string()).join("-");
+    let activities = shift.activities.iter().map(|it| format!(" {:?} {}", it.kind, span(it.from, it.to)));
+    span(shift.from, shift.to) + &activities.collect::<String>()
 }
 
 fn definitions(
@@ -145,7 +177,9 @@ impl Centre {
             }
             cells
         };
-        let rows = ["agent,date,start,end,breaks,training,pinned"].into_iter().chain(rows.split('|'));
+        let rows = ["agent,date,start,end,breaks,training,pinned,name,meetings,coaching,gaps"]
+            .into_iter()
+            .chain(rows.split('|'));
         let rows: Vec<SheetRow> = (1..).zip(rows.map(row).map(Ok)).collect();
         // The service has the reader of all imports, and the tests of other spellings.
         let dates = |text: &str| [Date::strptime("%d.%m.%Y", text).ok().or(text.parse().ok()); 3];
@@ -205,17 +239,33 @@ impl Centre {
 
     /// Records absence from one day of March to another.
     fn record_absence(&mut self, name: &str, days: [u32; 2]) -> RequestId {
-        let [first, last] = days.map(|day| format!("2027-03-{day:02}"));
+        self.add_leave(&format!("{name} 2027-03-{:02} 2027-03-{:02}", days[0], days[1]), RECORDED).unwrap()
+    }
+
+    fn add_leave(&mut self, text: &str, origin: LeaveOrigin) -> Result<RequestId, Rejection> {
         let absence_id: AbsenceId = id(&format!("abs_n{}", self.rows.len()));
         // It comes after what was published, and before what will be.
         self.now = self.now + Millis(1);
-        let facts = self
-            .planner()
-            .request_leave(absence_id.clone(), &id(&format!("agt_{name}")), [&first, &last], true, "")
-            .unwrap();
+        let facts = self.planner().request_leave(absence_id.clone(), &leave(text), origin, "")?;
         self.fold(facts);
         self.now = self.now + Millis(1);
-        RequestId::Absence(absence_id)
+        Ok(RequestId::Absence(absence_id))
+    }
+
+    fn decide(&mut self, name: &str, request_id: &RequestId, verdict: Verdict) -> Result<(), Rejection> {
+        self.now = self.now + Millis(1);
+        let facts = self.planner().decide(&id(&format!("agt_{name}")), request_id, verdict, "")?;
+        self.fold(facts);
+        Ok(())
+    }
+
+    /// An agent's shifts in a week.
+    fn texts(&self, week: &Week, name: &str, draft: bool) -> Vec<String> {
+        self.planner()
+            .roster(week)
+            .shifts_of(&id(&format!("agt_{name}")), draft)
+            .map(|it| shift_text(week, it))
+            .collect()
     }
 
     fn publish(&mut self, week: &Week, rows: &str) {

@@ -3,7 +3,7 @@ use trunkline_model::facts::{Agent, ShiftTemplate, WorkRules};
 use trunkline_model::samples::id;
 use trunkline_model::vocabulary::{AgentId, Millis};
 
-use super::{Centre, HOUR, agent, definitions, germany, pattern, template};
+use super::{APPROVED, Centre, HOUR, agent, definitions, germany, pattern, template};
 use crate::roster::week::local;
 use crate::roster::{AgentFit, Overtime, Rejection, RequestId, Rule, Week};
 
@@ -128,7 +128,7 @@ fn a_new_draft_does_not_bring_back_a_fixed_shift_that_was_given_away() {
     centre.fold(facts);
     let facts = centre.planner().answer(&ben, &request, true, "").unwrap();
     centre.fold(facts);
-    let facts = centre.planner().decide(&anna, &request, true, "").unwrap();
+    let facts = centre.planner().decide(&anna, &request, APPROVED, "").unwrap();
     centre.fold(facts);
     let shifts = centre.solve(&week, Overtime::Avoided, |_| 2);
     assert_eq!(["anna", "ben"].map(|it| shown(&week, &shifts, it)), ["Mon 8-17", "Tue 8-17"]);

@@ -2,8 +2,8 @@ use trunkline_model::facts::workforce::WorkforceFact;
 use trunkline_model::samples::id;
 use trunkline_model::vocabulary::AgentId;
 
-use super::{Centre, germany};
-use crate::roster::{Planner, Rejection, RequestId, Rule, Week};
+use super::{APPROVED, Centre, germany};
+use crate::roster::{LeaveOrigin, Planner, Rejection, RequestId, Rule, Week};
 
 fn centre() -> Centre {
     let mut centre = Centre::new(germany());
@@ -44,12 +44,12 @@ fn a_swap_needs_the_colleague_and_a_planner_and_reaches_an_open_draft() {
     );
 
     run(&mut centre, |it| it.request_swap(id("swp_one"), (&anna, early), (&ben, Some(late)), "")).unwrap();
-    assert!(run(&mut centre, |it| it.decide(&anna, &request, true, "")).is_err());
+    assert!(run(&mut centre, |it| it.decide(&anna, &request, APPROVED, "")).is_err());
     assert!(run(&mut centre, |it| it.answer(&anna, &request, true, "")).is_err());
     assert_eq!(run(&mut centre, |it| it.answer(&cleo, &request, true, "")), Err(Rejection::UnknownRequest));
     run(&mut centre, |it| it.answer(&ben, &request, true, "")).unwrap();
-    run(&mut centre, |it| it.decide(&anna, &request, true, "")).unwrap();
-    assert_eq!(centre.planner().decide(&anna, &request, true, ""), Ok(Vec::new()));
+    run(&mut centre, |it| it.decide(&anna, &request, APPROVED, "")).unwrap();
+    assert_eq!(centre.planner().decide(&anna, &request, APPROVED, ""), Ok(Vec::new()));
     for draft in [false, true] {
         let starts: Vec<_> = centre.planner().roster(&week).shifts(draft).iter().map(|it| it.from).collect();
         assert_eq!(starts[..2], [late, early]);
@@ -59,18 +59,18 @@ fn a_swap_needs_the_colleague_and_a_planner_and_reaches_an_open_draft() {
 #[test]
 fn approved_leave_removes_shifts_and_ends_a_swap_of_them() {
     let (mut centre, [anna, ben, _]) = (centre(), agents());
-    let (week, dates) = (centre.week(), ["2027-03-23", "2027-03-24"]);
+    let (week, dates) = (centre.week(), super::leave("anna 2027-03-23 2027-03-24"));
     let (early, late) = (week.at(1, 360), week.at(1, 840));
     run(&mut centre, |it| it.request_swap(id("swp_one"), (&anna, early), (&ben, Some(late)), "")).unwrap();
-    run(&mut centre, |it| it.request_leave(id("abs_one"), &anna, dates, false, "")).unwrap();
-    assert!(run(&mut centre, |it| it.request_leave(id("abs_two"), &anna, dates, false, "")).is_err());
+    run(&mut centre, |it| it.request_leave(id("abs_one"), &dates, LeaveOrigin::Agent, "")).unwrap();
+    assert!(run(&mut centre, |it| it.request_leave(id("abs_two"), &dates, LeaveOrigin::Agent, "")).is_err());
     let (need, leave) = (centre.need(&week, &[1; 668]), RequestId::Absence(id("abs_one")));
     let short =
         centre.planner().request_shortfall(&week, &centre.planner().cover(&week, &need, false), &leave);
     assert_eq!(short.map(|it| (it.from, it.to, it.agent_count)), Some((early, week.at(1, 600), 1)));
 
-    assert_eq!(run(&mut centre, |it| it.decide(&ben, &leave, true, "")), Err(Rejection::UnknownRequest));
-    run(&mut centre, |it| it.decide(&anna, &leave, true, "")).unwrap();
+    assert_eq!(run(&mut centre, |it| it.decide(&ben, &leave, APPROVED, "")), Err(Rejection::UnknownRequest));
+    run(&mut centre, |it| it.decide(&anna, &leave, APPROVED, "")).unwrap();
     assert_eq!(centre.planner().roster(&week).shifts_of(&anna, false).count(), 0);
     let accepted = run(&mut centre, |it| it.answer(&ben, &RequestId::Swap(id("swp_one")), true, ""));
     assert_eq!(accepted, Err(Rejection::ShiftGone(anna)));
@@ -104,4 +104,19 @@ fn absence_also_removes_shifts_that_only_drafts_have() {
         Vec::from_iter(centre.planner().roster(week).shifts(true).iter().map(|it| week.day_of(it.from)))
     };
     assert_eq!([&earlier, &week].map(days), [[5], [2]]);
+}
+
+#[test]
+fn a_swap_also_takes_a_shift_that_the_draft_has_changed() {
+    let (mut centre, [anna, ben, _]) = (centre(), agents());
+    let (week, request) = (centre.week(), RequestId::Swap(id("swp_one")));
+    centre.draft(&week, centre.shifts(&week, "anna,23,06:00,14:30,,08:00-09:00|ben,23,15:00,22:30").unwrap());
+    let (early, late) = (week.at(1, 360), week.at(1, 840));
+    run(&mut centre, |it| it.request_swap(id("swp_one"), (&anna, early), (&ben, Some(late)), "")).unwrap();
+    run(&mut centre, |it| it.answer(&ben, &request, true, "")).unwrap();
+    centre.decide("anna", &request, APPROVED).unwrap();
+    assert_eq!(
+        Vec::from_iter(centre.planner().roster(&week).shifts(true).iter().map(|it| it.from)),
+        [late, early]
+    );
 }

@@ -79,7 +79,7 @@ fn the_checker_names_each_broken_rule_with_its_value() {
         (
             germany(),
             "",
-            "anna,22,08:00,10:00|anna,22,18:00,20:00".to_owned(),
+            "anna,22,08:00,10:00|anna,22,09:00,11:00".to_owned(),
             Some((Rule::Overlap, "two shifts overlap or start on one day")),
         ),
         (
@@ -155,7 +155,7 @@ fn a_sheet_is_read_however_times_are_written_and_refused_with_its_line() {
         ("anna,23,8,12:00", "line 2: `8` is not a time: expected as 08:30"),
         (
             "anna,23,08:00,12:00,13:00-13:30",
-            "line 2: the shift of agt_anna has breaks or training that overlap or lie outside it",
+            "line 2: the shift of agt_anna has activities that overlap or lie outside it",
         ),
     ] {
         assert_eq!(centre.shifts(&week, rows).unwrap_err().to_string(), expected);
@@ -184,7 +184,10 @@ fn a_file_for_people_has_names_where_they_are_read_back() {
 #[test]
 fn a_heading_is_recognised_in_the_singular_and_the_plural() {
     let places = sheet::headings(&["Agents", "Date", "Start", "End", " Break"].map(str::to_owned));
-    assert_eq!(places, Some([Some(0), Some(1), Some(2), Some(3), Some(4), None, None]));
+    assert_eq!(
+        places,
+        Some([Some(0), Some(1), Some(2), Some(3), Some(4), None, None, None, None, None, None])
+    );
 }
 
 #[test]

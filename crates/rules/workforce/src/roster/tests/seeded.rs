@@ -4,13 +4,13 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use jiff::ToSpan as _;
 use jiff::civil::{Date, date};
-use trunkline_model::facts::workforce::{PatternDay, PatternDayKind, Shift};
+use trunkline_model::facts::workforce::{PatternDay, PatternDayKind, PlannedKind, Shift};
 use trunkline_model::facts::{Agent, BalancePeriod, ShiftTemplate, WorkRules};
 use trunkline_model::kernel::Rng;
 use trunkline_model::samples::id;
 use trunkline_model::vocabulary::{Millis, Timestamp};
 
-use super::{Centre, HOUR, agent, definitions, germany, pattern, template};
+use super::{Centre, HOUR, RECORDED, agent, definitions, germany, pattern, template};
 use crate::roster::{Overtime, Priority, QUARTER, SolverOptions};
 
 /// The weeks of one centre. The fourth has a clock change, and the fifth begins a month.
@@ -33,6 +33,7 @@ fn work_rules(rng: &mut Rng, name: &str) -> WorkRules {
         overtime_ms_max: pick(rng, &[None, Some(0), Some(4), Some(8)]).map(hours),
         balance_period: Some(BalancePeriod::Month),
         balance_ms_max: pick(rng, &[None, Some(0), Some(8)]).map(hours),
+        spread_ms_max: hours(pick(rng, &[0, 10, 12])),
         ..germany()
     }
 }
@@ -45,6 +46,8 @@ struct Record {
     contract: i64,
     /// Days count from the first Monday.
     leave: BTreeSet<i32>,
+    /// Leave for parts of days.
+    hours_off: Vec<(Timestamp, Timestamp)>,
     /// A cycle from the first Monday on.
     pattern: Vec<PatternDay>,
     shifts: Vec<Shift>,
@@ -59,10 +62,22 @@ impl Record {
             let local =
                 jiff::Timestamp::from_millisecond(shift.from.0).unwrap().in_tz("Europe/Berlin").unwrap();
             let day = (local.date() - self.first_monday).get_days();
-            let breaks = Vec::from_iter(shift.activities.iter().map(|it| it.to.0 - it.from.0));
+            let rests = Vec::from_iter(shift.activities.iter().filter(|it| it.kind != PlannedKind::Leave));
+            let breaks = Vec::from_iter(rests.iter().map(|it| it.to.0 - it.from.0));
             let (pause, work) =
                 (breaks.iter().sum::<i64>(), shift.to.0 - shift.from.0 - breaks.iter().sum::<i64>());
-            let inner = shift.activities.iter().flat_map(|it| [it.from.0, it.to.0]);
+            let minutes = (shift.from.0..shift.to.0).step_by(60_000).map(Timestamp);
+            for at in minutes {
+                let planned =
+                    shift.activities.iter().find(|it| (it.from..it.to).contains(&at)).map(|it| it.kind);
+                let granted = self.hours_off.iter().any(|it| (it.0..it.1).contains(&at));
+                need(
+                    "hours off",
+                    if granted { planned.is_some() } else { planned != Some(PlannedKind::Leave) },
+                );
+            }
+            need("spread", rules.spread_ms_max.0 == 0 || shift.to.0 - shift.from.0 <= rules.spread_ms_max.0);
+            let inner = rests.iter().flat_map(|it| [it.from.0, it.to.0]);
             let edges = Vec::from_iter([shift.from.0].into_iter().chain(inner).chain([shift.to.0]));
             need("one shift a day", work_by_day.insert(day, work).is_none());
             need("leave", !self.leave.contains(&day));
@@ -116,6 +131,11 @@ fn records(seed: u64) -> Vec<Record> {
         step_ms: Millis(2 * HOUR),
         ..template(hour..=hour + 2, pick(rng, &[240, 360, 510, 510, 570]))
     });
+    let split = ShiftTemplate {
+        gap_ms: Millis(4 * HOUR),
+        gap_after_ms: Millis(4 * HOUR),
+        ..template(pick(rng, &[7..=8, 20..=21]), 720)
+    };
     let (mut agents, mut records) = (Vec::new(), Vec::new());
     for nth in 0..5 {
         let (rules, hours) = (pick(rng, &rules), pick(rng, &[0, 20, 30, 40, 40]));
@@ -128,11 +148,13 @@ fn records(seed: u64) -> Vec<Record> {
             rules,
             contract: hours * HOUR,
             leave: BTreeSet::new(),
+            hours_off: Vec::new(),
             pattern: pattern("any"),
             shifts: Vec::new(),
         });
     }
-    let mut centre = Centre::of(&definitions(rules, templates.into(), agents.clone()));
+    let mut centre =
+        Centre::of(&definitions(rules, templates.into_iter().chain([split]).collect(), agents.clone()));
     centre.now = centre.now - Millis(HOUR * 24);
     let day = |day: i32| (first_monday + day.days()).to_string();
     for (nth, (agent, record)) in agents.iter().zip(&mut records).enumerate() {
@@ -159,21 +181,27 @@ fn records(seed: u64) -> Vec<Record> {
         let wanted = pattern(pick(rng, &["", "off off any any 6..18 6..18 20..8"]));
         let preferred = centre.planner().set_preferences(&agent.agent_id, &wanted, "").unwrap();
         centre.fold([preferred]);
+        for week in 0..WEEK_COUNT {
+            let (nth_day, hours) = (rng.index(7) as i32, pick(rng, &[(8, 12), (13, 17), (10, 11), (22, 4)]));
+            let week = centre.week_of(&day(7 * week));
+            centre
+                .add_leave(
+                    &format!("a{nth} {} {:02}:00-{:02}:00", week.date(nth_day), hours.0, hours.1),
+                    RECORDED,
+                )
+                .unwrap();
+            record.hours_off.push((
+                week.at(nth_day, hours.0 * 60),
+                week.at(nth_day + i32::from(hours.1 < hours.0), hours.1 * 60),
+            ));
+        }
         // This checker knows the hours of leave only by fifths.
         if record.pattern.len() > 1 && record.contract > 0 {
             continue;
         }
         let first = pick(rng, &Vec::from_iter(0..7 * WEEK_COUNT));
         let last = first + pick(rng, &[0, 2, 8]);
-        let dates = [day(first), day(last)];
-        let facts = centre.planner().request_leave(
-            id(&format!("abs_n{nth}")),
-            &agent.agent_id,
-            [&dates[0], &dates[1]],
-            true,
-            "",
-        );
-        centre.fold(facts.unwrap());
+        centre.add_leave(&format!("a{nth} {} {}", day(first), day(last)), RECORDED).unwrap();
         record.leave.extend(first..=last);
     }
     // Some weeks are planned after a later one.
@@ -210,6 +238,7 @@ fn two_hundred_seeded_weeks_break_no_rule_and_would_break_each_stricter_one() {
                 day_ms_max: less(rules.day_ms_max),
                 week_ms_max: less(rules.week_ms_max),
                 rest_ms_min: rules.rest_ms_min + QUARTER,
+                spread_ms_max: less(rules.spread_ms_max).max(Millis::ZERO),
                 work_day_count_max: rules.work_day_count_max - 1,
                 off_day_count_min: 2,
                 weekend_count_max: rules.weekend_count_max.saturating_sub(1),
@@ -220,7 +249,8 @@ fn two_hundred_seeded_weeks_break_no_rule_and_would_break_each_stricter_one() {
             let longer = |it: &Shift| Shift { to: Timestamp(it.to.0 + 1), ..it.clone() };
             let leave = record.leave.iter().map(|it| it + 1).collect();
             let pattern = record.pattern.iter().rev().copied().collect();
-            found.extend(Record { rules, leave, pattern, ..record.clone() }.broken_rules());
+            let hours_off = record.hours_off.iter().map(|it| (it.0, it.1 + QUARTER)).collect();
+            found.extend(Record { rules, leave, hours_off, pattern, ..record.clone() }.broken_rules());
             let shifts = record.shifts.iter().map(longer).collect();
             found.extend(Record { shifts, ..record }.broken_rules().take("breaks"));
         }
@@ -230,10 +260,12 @@ fn two_hundred_seeded_weeks_break_no_rule_and_would_break_each_stricter_one() {
         "breaks",
         "day",
         "days off",
+        "hours off",
         "leave",
         "overtime",
         "pattern",
         "rest",
+        "spread",
         "week",
         "weekends",
         "work days",

@@ -3,7 +3,7 @@ use trunkline_model::kernel::Decider as _;
 use trunkline_model::samples::{self, id};
 use trunkline_model::vocabulary::{Millis, SkillLevel, Step, Timestamp};
 
-use super::{Centre, HOUR, germany};
+use super::{Centre, HOUR, RECORDED, germany};
 use crate::forecast::{StaffedQueue, StaffingRules};
 use crate::roster::{Need, Rejection, RequestId, Rule, SolverOptions};
 
@@ -197,7 +197,15 @@ fn only_agents_with_the_skill_explain_and_close_its_shortfall() {
     let week = centre.week();
     let leave = ["agt_ben", "agt_cleo"].map(|it| {
         let absence_id = id(&it.replace("agt", "abs"));
-        centre.planner().request_leave(absence_id, &id(it), ["2027-03-22"; 2], true, "").unwrap()
+        centre
+            .planner()
+            .request_leave(
+                absence_id,
+                &super::leave(&format!("{} 2027-03-22 2027-03-22", &it[4..])),
+                RECORDED,
+                "",
+            )
+            .unwrap()
     });
     centre.fold(leave.concat());
     let (planner, need) = (centre.planner(), morning_need(&centre, [0.5; 3]));

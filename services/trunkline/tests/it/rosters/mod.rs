@@ -1,5 +1,7 @@
 //! A roster through a whole process: the solver, a spreadsheet, requests, the calendar feed, adherence and a restart.
 
+mod leave;
+
 use base64::Engine as _;
 use base64::engine::general_purpose::STANDARD;
 use jiff::ToSpan as _;
@@ -83,7 +85,7 @@ fn a_roster_is_drafted_published_swapped_and_kept_over_a_restart() {
         .to_owned();
 
     let paused_at = adherence_follows_the_timesheet(&cluster, today);
-    let cluster = cluster.restart_from_copy("workforce", "rows-0.v3.redb");
+    let cluster = cluster.restart_from_copy("workforce", "rows-0.v4.redb");
     assert_eq!(start(&cluster, "agt_anna"), late);
     until("the stored spans", || {
         let period =
@@ -164,7 +166,7 @@ fn overtime_is_drafted_offered_within_its_limit_and_balanced_also_after_a_rebuil
 
     cluster.stop();
     let data = dir.path().join("data");
-    std::fs::remove_file(data.join("workforce/rows-0.v3.redb")).unwrap();
+    std::fs::remove_file(data.join("workforce/rows-0.v4.redb")).unwrap();
     let cluster = Cluster::start(&data, &[]);
     assert_eq!(hours(&own(&cluster)["weeks"][0]), [12, 4, 4, 4]);
     cluster.stop();
@@ -196,7 +198,7 @@ fn a_pattern_and_preferences_outlast_a_restart_and_shape_the_draft() {
     let days = json!({"days": [off, any, off, any, off, any, off]});
     cluster.post("/v1/agents/agt_ben/shift-preferences", &days).unwrap();
 
-    let cluster = cluster.restart_from_copy("workforce", "rows-0.v3.redb");
+    let cluster = cluster.restart_from_copy("workforce", "rows-0.v4.redb");
     roster(&cluster, "agents and need", planned);
     assert_eq!(cluster.get("/v1/agents/agt_anna/shifts").unwrap()["patterns"][0]["sinceDate"], monday);
     cluster
@@ -345,6 +347,33 @@ fn wrong_work_rules_and_templates_are_refused_with_their_place() {
         ("length: 4h", "length: 4h, work_rules: [wrk_none]", "wrk_none is not defined"),
         ("08:00-10:00", "10:00-08:00", "is no start"),
         ("length: 4h", "length: 4h10m", "expected whole quarter-hours"),
+        ("length: 4h", "length: 4h, gap: 1h", "expected whole quarter-hours"),
+        ("length: 4h", "length: 4h, gap: 2h, gap_after: 2h", "leaves no time after it"),
+        (
+            "adherence:",
+            "leave_types: [{ id: lvt_a, name: A, days: 400 }]\n    adherence:",
+            "400 is more than 366",
+        ),
+        (
+            "adherence:",
+            "leave_types: [{ id: lvt_a, name: A, carry_over_max: 5 }]\n    adherence:",
+            "only a leave type with days",
+        ),
+        (
+            "adherence:",
+            "leave_quotas: [{ agents_max: 1, weekdays: [monday] }]\n    adherence:",
+            "`monday` is no weekday",
+        ),
+        (
+            "adherence:",
+            "leave_quotas: [{ agents_max: 1, last_day: 2027-02-30 }]\n    adherence:",
+            "2027-02-30",
+        ),
+        (
+            "adherence:",
+            "leave_quotas: [{ agents_max: 1, staff_groups: [stg_none] }]\n    adherence:",
+            "stg_none is not defined",
+        ),
         ("name: Ben,", "name: Ben, work_rules: wrk_none,", "wrk_none is not defined"),
     ] {
         std::fs::write(&path, document().replace(from, to)).unwrap();
