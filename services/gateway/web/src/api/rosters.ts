@@ -136,11 +136,14 @@ export const requestsQuery = (staff_group_id: string) =>
     refetchInterval: unlessAbsent(30_000),
   });
 
-export const decideRequest = (agent_id: string, request_id: string, approved: boolean) =>
+export const decideRequest = (
+  { agentId, requestId }: ShiftRequest,
+  decision: Schemas['trunkline.workforce.v1.DecideShiftRequestRequest'],
+) =>
   body(
     api.POST('/v1/agents/{agent_id}/shift-requests/{request_id}/decision', {
-      params: { path: { agent_id, request_id } },
-      body: { approved },
+      params: { path: { agent_id: agentId, request_id: requestId } },
+      body: decision,
     }),
   );
 
@@ -184,15 +187,6 @@ export const swapOptionsQuery = ({ agentId, fromMs }: Shift) =>
 export const requestSwap = ({ agentId, fromMs }: Shift, otherAgentId: string, otherFromMs: string) =>
   body(
     api.POST('/v1/agents/{agent_id}/swaps', { params: ofAgent(agentId), body: { fromMs, otherAgentId, otherFromMs } }),
-  );
-
-/** `leave` asks for the days, and `absences` records them as approved. */
-export const addLeave = (agent: string, as: 'leave' | 'absences', fields: FormData) =>
-  body(
-    api.POST(`/v1/agents/{agent_id}/${as}`, {
-      params: ofAgent(agent),
-      body: { firstDate: String(fields.get('first')), lastDate: String(fields.get('last') || fields.get('first')) },
-    }),
   );
 
 export const answerRequest = (agent_id: string, request_id: string, accepted: boolean) =>

@@ -384,8 +384,8 @@ export interface paths {
         get?: never;
         put?: never;
         /**
-         * Records approved leave, such as a sick day, and removes the shifts that start in it. What is past stays.
-         * @description Records approved leave, such as a sick day, and removes the shifts that start in it. What is past stays.
+         * Records approved leave, such as a sick day, and takes it out of the agent's shifts. What is past stays.
+         * @description Records approved leave, such as a sick day, and takes it out of the agent's shifts. What is past stays.
          */
         post: operations["RecordAbsence"];
         delete?: never;
@@ -1197,13 +1197,37 @@ export interface paths {
             path?: never;
             cookie?: never;
         };
+        /**
+         * Returns an agent's leave and balances of a year, the leave types, and the days whose quota is used up.
+         * @description Returns an agent's leave and balances of a year, the leave types, and the days whose quota is used up.
+         */
+        get: operations["GetAgentLeave"];
+        put?: never;
+        /**
+         * Asks for days of leave, or for a part of one. A request beyond the agent's balance is refused.
+         * @description Asks for days of leave, or for a part of one. A request beyond the agent's balance is refused.
+         */
+        post: operations["RequestLeave"];
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/v1/agents/{agent_id}/leave-allowances": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
         get?: never;
         put?: never;
         /**
-         * Asks for whole days of leave.
-         * @description Asks for whole days of leave.
+         * Gives an agent another allowance than that of the leave type, or takes that back.
+         * @description Gives an agent another allowance than that of the leave type, or takes that back.
          */
-        post: operations["RequestLeave"];
+        post: operations["SetLeaveAllowance"];
         delete?: never;
         options?: never;
         head?: never;
@@ -7446,6 +7470,26 @@ export interface paths {
         patch?: never;
         trace?: never;
     };
+    "/v1/staff-groups/{staff_group_id}/leave": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        /**
+         * Returns a staff group's leave and quotas in a month, and its agents' balances of that year.
+         * @description Returns a staff group's leave and quotas in a month, and its agents' balances of that year.
+         */
+        get: operations["GetLeaveCalendar"];
+        put?: never;
+        post?: never;
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
     "/v1/staff-groups/{staff_group_id}/need": {
         parameters: {
             query?: never;
@@ -7500,6 +7544,26 @@ export interface paths {
         get: operations["GetWeekRoster"];
         put?: never;
         post?: never;
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/v1/staff-groups/{staff_group_id}/rosters/{week}/activities": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        get?: never;
+        put?: never;
+        /**
+         * Adds a meeting, coaching or training to agents' shifts in the draft, at the time that the cover can best spare.
+         * @description Adds a meeting, coaching or training to agents' shifts in the draft, at the time that the cover can best spare.
+         */
+        post: operations["PlanActivity"];
         delete?: never;
         options?: never;
         head?: never;
@@ -18790,7 +18854,7 @@ export interface components {
              * @description What the agent did for the longest time in it.
              * @enum {string}
              */
-            actual: "ADHERENCE_STATE_UNSPECIFIED" | "ADHERENCE_STATE_OFF" | "ADHERENCE_STATE_ON_QUEUE" | "ADHERENCE_STATE_BREAK" | "ADHERENCE_STATE_TRAINING" | "ADHERENCE_STATE_NOT_READY";
+            actual: "ADHERENCE_STATE_UNSPECIFIED" | "ADHERENCE_STATE_OFF" | "ADHERENCE_STATE_ON_QUEUE" | "ADHERENCE_STATE_BREAK" | "ADHERENCE_STATE_TRAINING" | "ADHERENCE_STATE_NOT_READY" | "ADHERENCE_STATE_MEETING" | "ADHERENCE_STATE_COACHING";
             /** @description All of it is excused. */
             excused: boolean;
             /**
@@ -18806,7 +18870,7 @@ export interface components {
              * @description What was planned for most of the time of `actual`.
              * @enum {string}
              */
-            planned: "ADHERENCE_STATE_UNSPECIFIED" | "ADHERENCE_STATE_OFF" | "ADHERENCE_STATE_ON_QUEUE" | "ADHERENCE_STATE_BREAK" | "ADHERENCE_STATE_TRAINING" | "ADHERENCE_STATE_NOT_READY";
+            planned: "ADHERENCE_STATE_UNSPECIFIED" | "ADHERENCE_STATE_OFF" | "ADHERENCE_STATE_ON_QUEUE" | "ADHERENCE_STATE_BREAK" | "ADHERENCE_STATE_TRAINING" | "ADHERENCE_STATE_NOT_READY" | "ADHERENCE_STATE_MEETING" | "ADHERENCE_STATE_COACHING";
             /** @description The not-ready reason. */
             reason: string;
             /**
@@ -18873,7 +18937,7 @@ export interface components {
              * @description What the agent does then.
              * @enum {string}
              */
-            actual: "ADHERENCE_STATE_UNSPECIFIED" | "ADHERENCE_STATE_OFF" | "ADHERENCE_STATE_ON_QUEUE" | "ADHERENCE_STATE_BREAK" | "ADHERENCE_STATE_TRAINING" | "ADHERENCE_STATE_NOT_READY";
+            actual: "ADHERENCE_STATE_UNSPECIFIED" | "ADHERENCE_STATE_OFF" | "ADHERENCE_STATE_ON_QUEUE" | "ADHERENCE_STATE_BREAK" | "ADHERENCE_STATE_TRAINING" | "ADHERENCE_STATE_NOT_READY" | "ADHERENCE_STATE_MEETING" | "ADHERENCE_STATE_COACHING";
             /** @description The agent, `agt_…`. */
             agentId: string;
             /**
@@ -18897,7 +18961,7 @@ export interface components {
              * @description What is planned at the end of the period.
              * @enum {string}
              */
-            planned: "ADHERENCE_STATE_UNSPECIFIED" | "ADHERENCE_STATE_OFF" | "ADHERENCE_STATE_ON_QUEUE" | "ADHERENCE_STATE_BREAK" | "ADHERENCE_STATE_TRAINING" | "ADHERENCE_STATE_NOT_READY";
+            planned: "ADHERENCE_STATE_UNSPECIFIED" | "ADHERENCE_STATE_OFF" | "ADHERENCE_STATE_ON_QUEUE" | "ADHERENCE_STATE_BREAK" | "ADHERENCE_STATE_TRAINING" | "ADHERENCE_STATE_NOT_READY" | "ADHERENCE_STATE_MEETING" | "ADHERENCE_STATE_COACHING";
             /**
              * Format: int64
              * @description The time in shifts, and time on queue outside them if that counts.
@@ -18995,6 +19059,21 @@ export interface components {
         };
         /** @description The answer of AnswerShiftRequest. */
         "trunkline.workforce.v1.AnswerShiftRequestResponse": Record<string, never>;
+        /** @description An agent's time for an activity. */
+        "trunkline.workforce.v1.Attendance": {
+            /** @description The agent, `agt_…`. */
+            agentId: string;
+            /**
+             * Format: int64
+             * @description Unix time of the start.
+             */
+            fromMs: string;
+            /**
+             * Format: int64
+             * @description Unix time of the end.
+             */
+            toMs: string;
+        };
         /** @description The request of ChangeCalendarFeed. */
         "trunkline.workforce.v1.ChangeCalendarFeedRequest": {
             /** @description The agent, `agt_…`. */
@@ -19009,7 +19088,10 @@ export interface components {
         };
         /** @description The request of ChangeShifts. */
         "trunkline.workforce.v1.ChangeShiftsRequest": {
-            /** @description The shifts to add. One without a break gets the breaks that the agent's rules need. */
+            /**
+             * @description The shifts to add. One without a break gets the breaks that the agent's rules need. An agent's shifts that start on one day,
+             *     do not overlap and end within 24 hours become one split shift.
+             */
             added?: components["schemas"]["trunkline.workforce.v1.Shift"][];
             /** @description The person or key that asked for it. */
             author?: string;
@@ -19050,6 +19132,8 @@ export interface components {
             approved?: boolean;
             /** @description The person or key that asked for it. */
             author?: string;
+            /** @description Approve leave although it exceeds the balance or a quota. */
+            limitsIgnored?: boolean;
             /** @description The request, `abs_…` or `swp_…`. */
             requestId?: string;
         };
@@ -19063,7 +19147,7 @@ export interface components {
              * @description What the agent did.
              * @enum {string}
              */
-            actual: "ADHERENCE_STATE_UNSPECIFIED" | "ADHERENCE_STATE_OFF" | "ADHERENCE_STATE_ON_QUEUE" | "ADHERENCE_STATE_BREAK" | "ADHERENCE_STATE_TRAINING" | "ADHERENCE_STATE_NOT_READY";
+            actual: "ADHERENCE_STATE_UNSPECIFIED" | "ADHERENCE_STATE_OFF" | "ADHERENCE_STATE_ON_QUEUE" | "ADHERENCE_STATE_BREAK" | "ADHERENCE_STATE_TRAINING" | "ADHERENCE_STATE_NOT_READY" | "ADHERENCE_STATE_MEETING" | "ADHERENCE_STATE_COACHING";
             /**
              * Format: int64
              * @description Unix time of the start.
@@ -19073,7 +19157,7 @@ export interface components {
              * @description What was planned.
              * @enum {string}
              */
-            planned: "ADHERENCE_STATE_UNSPECIFIED" | "ADHERENCE_STATE_OFF" | "ADHERENCE_STATE_ON_QUEUE" | "ADHERENCE_STATE_BREAK" | "ADHERENCE_STATE_TRAINING" | "ADHERENCE_STATE_NOT_READY";
+            planned: "ADHERENCE_STATE_UNSPECIFIED" | "ADHERENCE_STATE_OFF" | "ADHERENCE_STATE_ON_QUEUE" | "ADHERENCE_STATE_BREAK" | "ADHERENCE_STATE_TRAINING" | "ADHERENCE_STATE_NOT_READY" | "ADHERENCE_STATE_MEETING" | "ADHERENCE_STATE_COACHING";
             /** @description The not-ready reason. */
             reason: string;
             /**
@@ -19269,6 +19353,21 @@ export interface components {
             /** @description Today's figures; absent without planned time. */
             today?: components["schemas"]["trunkline.workforce.v1.AgentAdherence"];
         };
+        /** @description The answer of GetAgentLeave. */
+        "trunkline.workforce.v1.GetAgentLeaveResponse": {
+            /** @description One for each leave type that has an allowance. */
+            balances: components["schemas"]["trunkline.workforce.v1.LeaveBalance"][];
+            /** @description The year's days from today on whose quota has no room for a whole day of this agent, as `2027-03-24`. */
+            fullDates: string[];
+            /** @description The open and approved leave that touches the year, earliest first. */
+            leave: components["schemas"]["trunkline.workforce.v1.ShiftRequest"][];
+            /** @description The operator's leave types. */
+            leaveTypes: components["schemas"]["trunkline.workforce.v1.LeaveTypeOption"][];
+            /** @description The IANA time zone of days. */
+            timeZone: string;
+            /** @description The year. */
+            yearNumber: number;
+        };
         /** @description The track record. */
         "trunkline.workforce.v1.GetForecastAccuracyResponse": {
             /** @description The errors of the forecast of 7 days before, for only the days and queues that the client's covers; absent if it had none. */
@@ -19296,6 +19395,21 @@ export interface components {
             timeZone: string;
             /** @description Days of the history that a planner may want to exclude. */
             unusualDays: components["schemas"]["trunkline.workforce.v1.UnusualDay"][];
+        };
+        /** @description The answer of GetLeaveCalendar. */
+        "trunkline.workforce.v1.GetLeaveCalendarResponse": {
+            /** @description For the month's year: one for each of these agents and each leave type that has an allowance. */
+            balances: components["schemas"]["trunkline.workforce.v1.LeaveBalance"][];
+            /** @description Each day of the month. */
+            days: components["schemas"]["trunkline.workforce.v1.LeaveDay"][];
+            /** @description The open and approved leave of the staff group's agents that touches the month, earliest first. */
+            leave: components["schemas"]["trunkline.workforce.v1.ShiftRequest"][];
+            /** @description The operator's leave types. */
+            leaveTypes: components["schemas"]["trunkline.workforce.v1.LeaveTypeOption"][];
+            /** @description The month. */
+            month: string;
+            /** @description The IANA time zone of days. */
+            timeZone: string;
         };
         /** @description The calls and chats of some companies with separate and with shared agents. */
         "trunkline.workforce.v1.GetSharingSavingResponse": {
@@ -19395,7 +19509,7 @@ export interface components {
         "trunkline.workforce.v1.ImportRosterRequest": {
             /** @description The person or key that asked for it. */
             author?: string;
-            /** @description The file, with the columns agent, date, start and end, and optionally breaks, training and pinned. */
+            /** @description The file, with the columns agent, date, start and end, and optionally breaks, training, pinned, meetings, coaching and gaps. */
             content?: string;
             /** @description The staff group, `stg_…`. */
             staffGroupId?: string;
@@ -19519,6 +19633,29 @@ export interface components {
             /** @description The company's queue, `que_…`; empty if the rows are left out, or if none is chosen yet. */
             queueId: string;
         };
+        "trunkline.workforce.v1.LeaveBalance": {
+            agentId: string;
+            /** Format: int32 */
+            allowanceHundredths: number;
+            /** Format: int32 */
+            approvedHundredths: number;
+            /** Format: int32 */
+            carriedHundredths: number;
+            leaveTypeId: string;
+            /** Format: int32 */
+            leftHundredths: number;
+            ownAllowance: boolean;
+            /** Format: int32 */
+            requestedHundredths: number;
+        };
+        "trunkline.workforce.v1.LeaveDay": {
+            /** Format: int32 */
+            approvedHundredths: number;
+            date: string;
+            quotaCount: number;
+            /** Format: int32 */
+            requestedHundredths: number;
+        };
         /** @description Approved leave. */
         "trunkline.workforce.v1.LeaveSpan": {
             /** @description The agent, `agt_…`. */
@@ -19528,11 +19665,19 @@ export interface components {
              * @description Unix time of the start.
              */
             fromMs: string;
+            /** @description It is for a part of a day, and a shift in it has an activity of the kind `PLANNED_KIND_LEAVE`. */
+            partDay: boolean;
             /**
              * Format: int64
              * @description Unix time of the end.
              */
             toMs: string;
+        };
+        "trunkline.workforce.v1.LeaveTypeOption": {
+            leaveTypeId: string;
+            name: string;
+            outsideQuota: boolean;
+            plannersOnly: boolean;
         };
         /** @description A lasting change of a queue's volume. */
         "trunkline.workforce.v1.LevelShift": {
@@ -19644,11 +19789,55 @@ export interface components {
         };
         /** @description The answer of OfferShifts. */
         "trunkline.workforce.v1.OfferShiftsResponse": Record<string, never>;
+        "trunkline.workforce.v1.PartDay": {
+            endMinute?: number;
+            startMinute?: number;
+        };
         "trunkline.workforce.v1.PatternDay": {
             endMinute: number;
             /** @enum {string} */
             kind: "PATTERN_DAY_KIND_UNSPECIFIED" | "PATTERN_DAY_KIND_ANY" | "PATTERN_DAY_KIND_OFF" | "PATTERN_DAY_KIND_WINDOW" | "PATTERN_DAY_KIND_FIXED";
             startMinute: number;
+        };
+        /** @description The request of PlanActivity. */
+        "trunkline.workforce.v1.PlanActivityRequest": {
+            /** @description The agents; at most 200. */
+            agentIds?: string[];
+            /** @description The person or key that asked for it. */
+            author?: string;
+            /**
+             * Format: int64
+             * @description Unix time of its earliest start. Later starts are whole quarter-hours apart.
+             */
+            fromMs?: string;
+            /**
+             * @description A meeting, coaching or training.
+             * @enum {string}
+             */
+            kind?: "PLANNED_KIND_UNSPECIFIED" | "PLANNED_KIND_BREAK" | "PLANNED_KIND_TRAINING" | "PLANNED_KIND_MEETING" | "PLANNED_KIND_COACHING" | "PLANNED_KIND_GAP" | "PLANNED_KIND_LEAVE";
+            /**
+             * Format: int64
+             * @description Its length: whole minutes, from 5 minutes to 12 hours.
+             */
+            lengthMs?: string;
+            /** @description Each agent gets a time of its own, and no two overlap. Otherwise all get the one time at which most can attend. */
+            oneAtATime?: boolean;
+            /** @description The staff group, `stg_…`. */
+            staffGroupId?: string;
+            /**
+             * Format: int64
+             * @description Unix time of its latest end.
+             */
+            toMs?: string;
+            /** @description Any date of the week, as `2027-03-24`. */
+            week?: string;
+        };
+        /** @description The answer of PlanActivity. */
+        "trunkline.workforce.v1.PlanActivityResponse": {
+            /** @description The agents who got it, earliest first. */
+            attendances: components["schemas"]["trunkline.workforce.v1.Attendance"][];
+            /** @description The agents who are not on queue at a time that fits, `agt_…`. */
+            missingAgentIds: string[];
         };
         /** @description Asks what an import would do. */
         "trunkline.workforce.v1.PlanIntervalImportRequest": {
@@ -19705,7 +19894,7 @@ export interface components {
             /** Format: int64 */
             fromMs: string;
             /** @enum {string} */
-            kind: "PLANNED_KIND_UNSPECIFIED" | "PLANNED_KIND_BREAK" | "PLANNED_KIND_TRAINING";
+            kind: "PLANNED_KIND_UNSPECIFIED" | "PLANNED_KIND_BREAK" | "PLANNED_KIND_TRAINING" | "PLANNED_KIND_MEETING" | "PLANNED_KIND_COACHING" | "PLANNED_KIND_GAP" | "PLANNED_KIND_LEAVE";
             /** Format: int64 */
             toMs: string;
         };
@@ -19747,8 +19936,14 @@ export interface components {
             author?: string;
             /** @description The first day, as `2027-03-24`. */
             firstDate?: string;
-            /** @description The last day; at most a year later. */
+            /** @description The last day; at most a year later. With `part_day`, the first day or empty. */
             lastDate?: string;
+            /** @description The leave type, `lvt_…`. Without it, the absence is checked against no balance and no quota. */
+            leaveTypeId?: string;
+            /** @description Record leave of a type although it exceeds the balance or a quota. */
+            limitsIgnored?: boolean;
+            /** @description Only these hours, which begin on the first day. */
+            partDay?: components["schemas"]["trunkline.workforce.v1.PartDay"];
         };
         /** @description The answer of RecordAbsence. */
         "trunkline.workforce.v1.RecordAbsenceResponse": {
@@ -19763,8 +19958,12 @@ export interface components {
             author?: string;
             /** @description The first day, as `2027-03-24`. */
             firstDate?: string;
-            /** @description The last day; at most a year later. */
+            /** @description The last day; at most a year later. With `part_day`, the first day or empty. */
             lastDate?: string;
+            /** @description The leave type, `lvt_…`. Without it, the first that agents can ask for, if any is defined. */
+            leaveTypeId?: string;
+            /** @description Only these hours, which begin on the first day. */
+            partDay?: components["schemas"]["trunkline.workforce.v1.PartDay"];
         };
         /** @description The answer of RequestLeave. */
         "trunkline.workforce.v1.RequestLeaveResponse": {
@@ -19810,7 +20009,7 @@ export interface components {
              * @description The rule.
              * @enum {string}
              */
-            rule: "ROSTER_RULE_UNSPECIFIED" | "ROSTER_RULE_OVERLAP" | "ROSTER_RULE_REST" | "ROSTER_RULE_DAY_HOURS" | "ROSTER_RULE_WEEK_HOURS" | "ROSTER_RULE_CONTRACT_HOURS" | "ROSTER_RULE_WORK_DAYS" | "ROSTER_RULE_DAYS_OFF" | "ROSTER_RULE_WEEKENDS" | "ROSTER_RULE_BREAKS" | "ROSTER_RULE_ABSENCE" | "ROSTER_RULE_CERTIFICATION" | "ROSTER_RULE_MEMBERSHIP" | "ROSTER_RULE_TEMPLATES" | "ROSTER_RULE_SKILLS" | "ROSTER_RULE_OVERTIME" | "ROSTER_RULE_BALANCE" | "ROSTER_RULE_PATTERN";
+            rule: "ROSTER_RULE_UNSPECIFIED" | "ROSTER_RULE_OVERLAP" | "ROSTER_RULE_REST" | "ROSTER_RULE_DAY_HOURS" | "ROSTER_RULE_WEEK_HOURS" | "ROSTER_RULE_CONTRACT_HOURS" | "ROSTER_RULE_WORK_DAYS" | "ROSTER_RULE_DAYS_OFF" | "ROSTER_RULE_WEEKENDS" | "ROSTER_RULE_BREAKS" | "ROSTER_RULE_ABSENCE" | "ROSTER_RULE_CERTIFICATION" | "ROSTER_RULE_MEMBERSHIP" | "ROSTER_RULE_TEMPLATES" | "ROSTER_RULE_SKILLS" | "ROSTER_RULE_OVERTIME" | "ROSTER_RULE_BALANCE" | "ROSTER_RULE_PATTERN" | "ROSTER_RULE_SPREAD" | "ROSTER_RULE_LEAVE_BALANCE" | "ROSTER_RULE_LEAVE_QUOTA";
         };
         /** @description Asks what a scenario changes. */
         "trunkline.workforce.v1.RunWhatIfRequest": {
@@ -19843,6 +20042,23 @@ export interface components {
             /** @description The volume as a share of the past or forecast one, at most 100,000; unchanged when zero. */
             volumeBasisPoints?: number;
         };
+        /** @description The request of SetLeaveAllowance. */
+        "trunkline.workforce.v1.SetLeaveAllowanceRequest": {
+            /** @description The agent, `agt_…`. */
+            agentId?: string;
+            /** @description The person or key that asked for it. */
+            author?: string;
+            /** @description The allowance in hundredths of a day, at most 366 days; absent for that of the leave type. */
+            dayHundredths?: number;
+            /** @description A leave type that has an allowance, `lvt_…`. */
+            leaveTypeId?: string;
+            /** @description It also applies to all later years, in place of what was set for them. */
+            recurring?: boolean;
+            /** @description The calendar year. */
+            yearNumber?: number;
+        };
+        /** @description The answer of SetLeaveAllowance. */
+        "trunkline.workforce.v1.SetLeaveAllowanceResponse": Record<string, never>;
         /** @description The request of SetPreferences. */
         "trunkline.workforce.v1.SetPreferencesRequest": {
             /** @description The agent, `agt_…`. */
@@ -19890,6 +20106,11 @@ export interface components {
             /** @description The other side of a swap. */
             colleague?: components["schemas"]["trunkline.workforce.v1.Colleague"];
             /**
+             * Format: int32
+             * @description Of open or approved leave: the days that it counts as, in hundredths.
+             */
+            dayHundredths: number;
+            /**
              * Format: int64
              * @description Unix time of the start of the leave or the shift.
              */
@@ -19899,11 +20120,17 @@ export interface components {
              * @enum {string}
              */
             kind: "SHIFT_REQUEST_KIND_UNSPECIFIED" | "SHIFT_REQUEST_KIND_LEAVE" | "SHIFT_REQUEST_KIND_SWAP" | "SHIFT_REQUEST_KIND_OFFER";
+            /** @description Of leave: its type, `lvt_…`; empty for none. */
+            leaveTypeId: string;
+            /** @description That type's name; its id when it is no longer defined. */
+            leaveTypeName: string;
             /**
              * Format: int64
              * @description The overtime that an open swap or offer would add. An agent's own list has only that agent's.
              */
             overtimeMs: string;
+            /** @description The leave is for a part of a day. */
+            partDay: boolean;
             /** @description The request, `abs_…` or `swp_…`. */
             requestId: string;
             /** @description For planners: the worst shortfall that the leave or the swap would cause or deepen. */
@@ -19936,7 +20163,7 @@ export interface components {
              * @description The rule that keeps most agents from covering it; unspecified when a further shift would break none and is no overtime.
              * @enum {string}
              */
-            rule: "ROSTER_RULE_UNSPECIFIED" | "ROSTER_RULE_OVERLAP" | "ROSTER_RULE_REST" | "ROSTER_RULE_DAY_HOURS" | "ROSTER_RULE_WEEK_HOURS" | "ROSTER_RULE_CONTRACT_HOURS" | "ROSTER_RULE_WORK_DAYS" | "ROSTER_RULE_DAYS_OFF" | "ROSTER_RULE_WEEKENDS" | "ROSTER_RULE_BREAKS" | "ROSTER_RULE_ABSENCE" | "ROSTER_RULE_CERTIFICATION" | "ROSTER_RULE_MEMBERSHIP" | "ROSTER_RULE_TEMPLATES" | "ROSTER_RULE_SKILLS" | "ROSTER_RULE_OVERTIME" | "ROSTER_RULE_BALANCE" | "ROSTER_RULE_PATTERN";
+            rule: "ROSTER_RULE_UNSPECIFIED" | "ROSTER_RULE_OVERLAP" | "ROSTER_RULE_REST" | "ROSTER_RULE_DAY_HOURS" | "ROSTER_RULE_WEEK_HOURS" | "ROSTER_RULE_CONTRACT_HOURS" | "ROSTER_RULE_WORK_DAYS" | "ROSTER_RULE_DAYS_OFF" | "ROSTER_RULE_WEEKENDS" | "ROSTER_RULE_BREAKS" | "ROSTER_RULE_ABSENCE" | "ROSTER_RULE_CERTIFICATION" | "ROSTER_RULE_MEMBERSHIP" | "ROSTER_RULE_TEMPLATES" | "ROSTER_RULE_SKILLS" | "ROSTER_RULE_OVERTIME" | "ROSTER_RULE_BALANCE" | "ROSTER_RULE_PATTERN" | "ROSTER_RULE_SPREAD" | "ROSTER_RULE_LEAVE_BALANCE" | "ROSTER_RULE_LEAVE_QUOTA";
             /** @description The skills that are short, as in `SkillCover`: an agent with any of them helps. Empty when any agent with a skill does. */
             skillNames: string[];
             /**
@@ -22520,6 +22747,41 @@ export interface operations {
             };
         };
     };
+    GetAgentLeave: {
+        parameters: {
+            query?: {
+                /** @description The calendar year; zero for this one. */
+                yearNumber?: number;
+            };
+            header?: never;
+            path: {
+                /** @description The agent, `agt_…`. */
+                agent_id: string;
+            };
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            /** @description The answer of GetAgentLeave. */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["trunkline.workforce.v1.GetAgentLeaveResponse"];
+                };
+            };
+            /** @description What went wrong. */
+            default: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
     RequestLeave: {
         parameters: {
             query?: never;
@@ -22543,6 +22805,42 @@ export interface operations {
                 };
                 content: {
                     "application/json": components["schemas"]["trunkline.workforce.v1.RequestLeaveResponse"];
+                };
+            };
+            /** @description What went wrong. */
+            default: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
+    SetLeaveAllowance: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path: {
+                /** @description The agent, `agt_…`. */
+                agent_id: string;
+            };
+            cookie?: never;
+        };
+        requestBody?: {
+            content: {
+                "application/json": components["schemas"]["trunkline.workforce.v1.SetLeaveAllowanceRequest"];
+            };
+        };
+        responses: {
+            /** @description The answer of SetLeaveAllowance. */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["trunkline.workforce.v1.SetLeaveAllowanceResponse"];
                 };
             };
             /** @description What went wrong. */
@@ -34358,6 +34656,41 @@ export interface operations {
             };
         };
     };
+    GetLeaveCalendar: {
+        parameters: {
+            query?: {
+                /** @description The month, as `2027-03`; empty for this one. */
+                month?: string;
+            };
+            header?: never;
+            path: {
+                /** @description The staff group, `stg_…`. */
+                staff_group_id: string;
+            };
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            /** @description The answer of GetLeaveCalendar. */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["trunkline.workforce.v1.GetLeaveCalendarResponse"];
+                };
+            };
+            /** @description What went wrong. */
+            default: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
     GetStaffingNeed: {
         parameters: {
             query?: {
@@ -34459,6 +34792,44 @@ export interface operations {
                 };
                 content: {
                     "application/json": components["schemas"]["trunkline.workforce.v1.GetWeekRosterResponse"];
+                };
+            };
+            /** @description What went wrong. */
+            default: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
+    PlanActivity: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path: {
+                /** @description The staff group, `stg_…`. */
+                staff_group_id: string;
+                /** @description Any date of the week, as `2027-03-24`. */
+                week: string;
+            };
+            cookie?: never;
+        };
+        requestBody?: {
+            content: {
+                "application/json": components["schemas"]["trunkline.workforce.v1.PlanActivityRequest"];
+            };
+        };
+        responses: {
+            /** @description The answer of PlanActivity. */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["trunkline.workforce.v1.PlanActivityResponse"];
                 };
             };
             /** @description What went wrong. */

@@ -57,7 +57,7 @@ const intraday = createRoute({
 const schedule = createRoute({
   getParentRoute: () => operator,
   path: '/schedule',
-  validateSearch: values('group', 'week', 'day', 'view', 'skill'),
+  validateSearch: values('group', 'week', 'day', 'view', 'skill', 'month'),
   component: lazyRouteComponent(() => import('../pages/schedule/Schedule'), 'Schedule'),
 });
 const plannerForecast = createRoute({

@@ -17,6 +17,7 @@ import type forms from './forms/en.json';
 import type imports from './imports/en.json';
 import type interpreters from './interpreters/en.json';
 import type knowledge from './knowledge/en.json';
+import type leave from './leave/en.json';
 import type mail from './mail/en.json';
 import type more from './more/en.json';
 import type navigation from './navigation/en.json';
@@ -35,6 +36,7 @@ import type views from './views/en.json';
 export type MessageId =
   | keyof typeof en
   | keyof typeof knowledge
+  | keyof typeof leave
   | keyof typeof mail
   | keyof typeof more
   | keyof typeof imports

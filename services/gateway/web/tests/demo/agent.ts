@@ -140,7 +140,7 @@ export const AGENT_ROWS: RowTests = {
     await page.getByRole('group', { name: 'First day' }).getByRole('spinbutton').first().click();
     await page.keyboard.type(new Date(Date.now() + 30 * 86_400_000).toLocaleDateString('en-GB').replaceAll('/', ''));
     await submit(page, 'Request leave');
-    await expect(requests.filter({ hasText: /^Leave/ })).toContainText('Waits for');
+    await expect(requests.filter({ hasNotText: /^Swap/ })).toContainText('Waits for');
   },
 
   'articles and news': async (page) => {

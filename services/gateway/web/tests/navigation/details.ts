@@ -61,7 +61,7 @@ export async function detailsOf(api: Api): Promise<Record<string, string[]>> {
     '/wallboard': ['/wallboard'],
     '/campaigns': ['/campaigns', leads],
     '/cmp_aurora/campaigns': [...tabsOf(survey), leads],
-    '/schedule': ['/schedule?view=edit'],
+    '/schedule': ['/schedule?view=edit', '/schedule?view=leave'],
     '/quality': ['/quality', '/quality/appeals', '/all', '/all/calls', '/all/reports'],
     '/quality/appeals': oneOfEachState(assigned),
     '/quality/kpis': [`/quality/kpis?month=${month}&agent=agt_anna`, '/quality/kpis?agent=agt_anna'],

@@ -17,10 +17,14 @@ import {
   ongoing,
   onLeave,
   useRosterFormats,
+  wordOf,
 } from './figures';
 import { ShiftBar } from './ShiftBar';
+import { useShiftText } from './shiftParts';
 
 const ROW_COUNT = 50;
+/** The key has these only on a day that has them, so that it fits one line on most days. */
+const RARE_MARKS = ['meeting', 'coaching', 'leave'];
 
 /** The published shifts of one day and how they were kept; agents who are out of adherence come first. */
 export function DayShifts(props: { week: Week; roster: Roster; day: number; now: number }): ReactNode {
@@ -28,7 +32,8 @@ export function DayShifts(props: { week: Week; roster: Roster; day: number; now:
   const t = useText();
   const name = useNames();
   const { time, weekday, weekdayName } = useFormats();
-  const { span, share } = useRosterFormats();
+  const { share } = useRosterFormats();
+  const { times } = useShiftText();
   const [count, setCount] = useState(ROW_COUNT);
   const [begins, ends] = [midnight(roster, day), midnight(roster, day + 1)];
   const period = ends <= now ? { fromMs: String(begins), toMs: String(ends) } : {};
@@ -51,13 +56,14 @@ export function DayShifts(props: { week: Week; roster: Roster; day: number; now:
   const to = hourOf(Math.min(ends, Math.max(...shifts.map((it) => Number(it.toMs)))), Math.ceil);
   const ticks = Array.from({ length: Math.ceil((to - from) / HOUR_MS / 3) }, (_, nth) => from + nth * 3 * HOUR_MS);
   // Monday is day 0 here and weekday 1, so `day` is the weekday before.
-  const label = (it: Shift) => (Number(it.fromMs) < begins ? `${weekdayName(day, 'short')} ${span(it)}` : span(it));
+  const label = (it: Shift) => (Number(it.fromMs) < begins ? `${weekdayName(day, 'short')} ${times(it)}` : times(it));
+  const kinds = new Set(shifts.flatMap((it) => it.activities).map((it) => wordOf(it.kind, 'PLANNED_KIND')));
   return (
     <section>
       <div className="heading">
         <h2>{dayAt(roster, now) === day ? t('roster.shiftsToday') : t('roster.shiftsOn', { day: weekday(begins) })}</h2>
         <p className="key small">
-          {(['queue', 'break', 'training', 'line', 'out'] as const).map((mark) => (
+          {['queue', 'break', 'training', ...RARE_MARKS.filter((it) => kinds.has(it)), 'line', 'out'].map((mark) => (
             <span key={mark}>
               <i className={`mark-${mark}`} />
               {t('roster.mark', { mark })}
@@ -97,8 +103,8 @@ export function DayShifts(props: { week: Week; roster: Roster; day: number; now:
                   {name(agent)}
                   <AgentSkills roster={roster} agentId={agent} />
                 </th>
-                <td>
-                  {own.map(label).join(', ')}{' '}
+                <td className="shift-times">
+                  {own.map(label).join(', ').replaceAll(', ', ',\n')}{' '}
                   {onLeave(roster, agent, day) && <span className="cell-note quiet">{t('roster.onLeave')}</span>}
                 </td>
                 <td className="time-line">

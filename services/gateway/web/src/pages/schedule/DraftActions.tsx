@@ -1,11 +1,10 @@
 import { useMutation, useQuery } from '@tanstack/react-query';
-import type { ReactNode } from 'react';
+import { useState, type ReactNode } from 'react';
 
 import { base64 } from '../../api/admin/configuration';
 import { fileLanguage, save } from '../../api/files';
 import { useNames } from '../../api/names';
 import {
-  addLeave,
   discardDraft,
   importRoster,
   publishRoster,
@@ -21,7 +20,8 @@ import { ServerText, useFormats, useText } from '../../i18n/text';
 import { Action } from '../../parts/Action';
 import { Failed } from '../../parts/Why';
 import { useHoursText, wordOf } from './figures';
-import { LeaveFields } from './LeaveFields';
+import { RecordAbsence } from './leave/RecordAbsence';
+import { PlanActivity, PlannedTimes, type Planned } from './PlanActivity';
 
 const VIOLATION_COUNT = 10;
 const PRIORITIES: SolverPriority[] = ['SOLVER_PRIORITY_BALANCED', 'SOLVER_PRIORITY_COVER', 'SOLVER_PRIORITY_AGENTS'];
@@ -31,7 +31,10 @@ export function DraftActions({ week, roster, misses }: { week: Week; roster: Ros
   const t = useText();
   const name = useNames();
   const { weekday } = useFormats();
-  const change = useRosterChange();
+  const [planned, setPlanned] = useState<Planned>();
+  const rosterChange = useRosterChange();
+  // The times that were found no longer hold once the draft is replaced.
+  const change = (request: Promise<unknown>) => rosterChange(request).then(() => setPlanned(undefined));
   const run = useMutation({ mutationFn: (act: () => Promise<unknown>) => act() });
   const { solver, violations } = roster;
   const overtime = useHoursText().total(roster.agents);
@@ -114,24 +117,8 @@ export function DraftActions({ week, roster, misses }: { week: Week; roster: Ros
           >
             {t('roster.download')}
           </button>
-          <Action
-            title={t('roster.absence')}
-            effect={t('roster.absenceEffect')}
-            signed={false}
-            act={(_, fields) => change(addLeave(String(fields.get('agent')), 'absences', fields))}
-          >
-            <label>
-              {t('column.agent')}
-              <select name="agent">
-                {roster.agents.map((it) => (
-                  <option key={it.agentId} value={it.agentId}>
-                    {name(it.agentId)}
-                  </option>
-                ))}
-              </select>
-            </label>
-            <LeaveFields />
-          </Action>
+          <PlanActivity week={week} roster={roster} done={setPlanned} />
+          <RecordAbsence among={roster.agents.map((it) => it.agentId)} />
           {roster.drafted && (
             <>
               <Action
@@ -155,6 +142,7 @@ export function DraftActions({ week, roster, misses }: { week: Week; roster: Ros
         </div>
       )}
       <Failed of={run} />
+      <div aria-live="polite">{planned && <PlannedTimes of={planned} />}</div>
       {solver?.problem && (
         <p className="missed">
           <ServerText of={solver.problem} />

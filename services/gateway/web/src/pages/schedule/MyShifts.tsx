@@ -4,7 +4,6 @@ import { useMutation, useQuery } from '@tanstack/react-query';
 import type { ReactNode } from 'react';
 
 import {
-  addLeave,
   agentAdherenceQuery,
   agentShiftsQuery,
   answerRequest,
@@ -15,6 +14,7 @@ import {
   type Shift,
   type ShiftRequest,
 } from '../../api/rosters';
+import { agentLeaveQuery, requestLeave } from '../../api/workforce/leave';
 import { useNow } from '../../app/now';
 import { Missing } from '../../app/routes/Missing';
 import { useSession } from '../../app/session';
@@ -26,9 +26,11 @@ import { Late } from '../../parts/Late';
 import { Failed } from '../../parts/Why';
 import { adherenceOf, conformanceOf, useRosterFormats, wordOf } from './figures';
 import { OwnWeeks } from './hours/OwnWeeks';
-import { LeaveFields } from './LeaveFields';
+import { Balances } from './leave/Balances';
+import { LeaveFields, readLeave } from './leave/LeaveFields';
 import { OwnPattern, OwnPreferences } from './patterns/OwnPattern';
 import { RequestText } from './Requests';
+import { activitiesOf, useShiftText } from './shiftParts';
 
 /** An agent's next shifts and breaks, its hours, adherence, leave, swaps, pattern and preferences. */
 export function MyShifts(): ReactNode {
@@ -39,12 +41,14 @@ export function MyShifts(): ReactNode {
 function AgentShifts({ agent }: { agent: string }): ReactNode {
   const t = useText();
   const { weekday } = useFormats();
-  const { span, share } = useRosterFormats();
+  const { share } = useRosterFormats();
+  const { times, activity } = useShiftText();
   useTitle(t('nav.myShifts'));
   const now = useNow(30_000);
   const change = useRosterChange();
   const read = useQuery(agentShiftsQuery(agent));
   const { today, month } = useQuery(agentAdherenceQuery(agent)).data ?? {};
+  const leave = useQuery(agentLeaveQuery(agent));
   const next = read.data?.shifts.find((it) => Number(it.toMs) > now);
   return (
     <main id="main" className="page my-shifts">
@@ -52,7 +56,7 @@ function AgentShifts({ agent }: { agent: string }): ReactNode {
         {next
           ? t(Number(next.fromMs) > now ? 'roster.nextShift' : 'roster.currentShift', {
               day: weekday(next.fromMs),
-              span: span(next),
+              span: times(next),
             })
           : t('nav.myShifts')}
       </h1>
@@ -72,14 +76,8 @@ function AgentShifts({ agent }: { agent: string }): ReactNode {
             {read.data?.shifts.map((it) => (
               <li key={it.fromMs} className="heading">
                 <div>
-                  <b>{weekday(it.fromMs)}</b> {span(it)}
-                  <p className="quiet small">
-                    {it.activities
-                      .map((part) =>
-                        t('roster.activity', { kind: wordOf(part.kind, 'PLANNED_KIND'), span: span(part) }),
-                      )
-                      .join(', ')}
-                  </p>
+                  <b>{weekday(it.fromMs)}</b> {times(it)}
+                  <p className="quiet small">{activitiesOf(it).map(activity).join(', ')}</p>
                 </div>
                 {Number(it.fromMs) > now && (
                   <Action
@@ -104,11 +102,13 @@ function AgentShifts({ agent }: { agent: string }): ReactNode {
             <Action
               title={t('roster.askLeave')}
               signed={false}
-              act={(_, fields) => change(addLeave(agent, 'leave', fields))}
+              act={(_, fields) => change(requestLeave(agent, readLeave(fields)))}
             >
-              <LeaveFields />
+              <LeaveFields agent={agent} />
             </Action>
           </div>
+          {!read.error && <Late of={leave} />}
+          {leave.data && <Balances of={leave.data} />}
           <ul className="lines">
             {read.data?.requests.map((it) => (
               <OwnRequest key={it.requestId} agent={agent} of={it} />

@@ -1,7 +1,7 @@
 import '../staff/staff.css';
 import './schedule.css';
 
-import { startOfWeek } from '@internationalized/date';
+import { startOfMonth, startOfWeek, type CalendarDate } from '@internationalized/date';
 import { useQuery } from '@tanstack/react-query';
 import { Link, useNavigate, useSearch } from '@tanstack/react-router';
 import { lazy, Suspense, type ReactNode } from 'react';
@@ -29,13 +29,15 @@ import { Verdict } from './Verdict';
 
 // Most visits only read.
 const DraftActions = lazy(() => import('./DraftActions').then((it) => ({ default: it.DraftActions })));
+const LeaveMonth = lazy(() => import('./leave/LeaveMonth').then((it) => ({ default: it.LeaveMonth })));
 const WeekGrid = lazy(() => import('./WeekGrid').then((it) => ({ default: it.WeekGrid })));
 
 /** A staff group's week: agents needed and scheduled, the shifts, and beside them adherence and requests. */
 export function Schedule(): ReactNode {
   const t = useText();
-  useTitle(t('nav.schedule'));
   const search = useSearch({ from: '/operator/schedule' });
+  const leaveShown = useMayPlanGroups() && search.view === 'leave';
+  useTitle(t(leaveShown ? 'leave.calendar' : 'nav.schedule'));
   const navigate = useNavigate({ from: '/schedule' });
   const now = useNow(30_000);
   const groups = useQuery(staffGroupsQuery);
@@ -54,25 +56,34 @@ export function Schedule(): ReactNode {
       </main>
     );
   }
-  const monday = startOfWeek(dateOf(search.week) ?? dayOf(now, groups.data.timeZone), 'en-GB');
+  const date = dateOf(search.week) ?? dayOf(now, groups.data.timeZone);
+  const monday = startOfWeek(date, 'en-GB');
   const week = { staff_group_id: group.staffGroupId, week: monday.toString() };
   const step = (weeks: number) =>
     void navigate({ search: (it) => ({ ...it, week: monday.add({ weeks }).toString() }) });
+  const groupChoice = (
+    <select
+      aria-label={t('roster.group')}
+      value={group.staffGroupId}
+      onChange={(event) => void navigate({ search: (it) => ({ ...it, group: event.target.value, skill: undefined }) })}
+    >
+      {all?.map((it) => (
+        <option key={it.staffGroupId} value={it.staffGroupId}>
+          {t('roster.groupName', { name: it.name, clients: it.companyIds.length, queues: it.queueIds.length })}
+        </option>
+      ))}
+    </select>
+  );
+  if (leaveShown) {
+    return (
+      <LeavePage group={group.staffGroupId} first={dateOf(`${search.month}-01`) ?? startOfMonth(date)}>
+        {groupChoice}
+      </LeavePage>
+    );
+  }
   return (
     <WeekPage week={week} now={now}>
-      <select
-        aria-label={t('roster.group')}
-        value={group.staffGroupId}
-        onChange={(event) =>
-          void navigate({ search: (it) => ({ ...it, group: event.target.value, skill: undefined }) })
-        }
-      >
-        {all?.map((it) => (
-          <option key={it.staffGroupId} value={it.staffGroupId}>
-            {t('roster.groupName', { name: it.name, clients: it.companyIds.length, queues: it.queueIds.length })}
-          </option>
-        ))}
-      </select>
+      {groupChoice}
       <button type="button" aria-label={t('roster.previous')} onClick={() => step(-1)}>
         ‹
       </button>
@@ -80,6 +91,45 @@ export function Schedule(): ReactNode {
         ›
       </button>
     </WeekPage>
+  );
+}
+
+/** The leave calendar of the month that begins with `first`, and beside it the requests to decide. */
+function LeavePage({ group, first, children }: { group: string; first: CalendarDate; children: ReactNode }): ReactNode {
+  const t = useText();
+  const { month } = useFormats();
+  const search = useSearch({ from: '/operator/schedule' });
+  const navigate = useNavigate({ from: '/schedule' });
+  const monthAfter = (months: number) => first.add({ months }).toString().slice(0, 7);
+  const step = (months: number) => void navigate({ search: (it) => ({ ...it, month: monthAfter(months) }) });
+  return (
+    <div className="split schedule">
+      <main id="main" className="pane">
+        <div className="heading">
+          <div className="acts">
+            {children}
+            <button type="button" aria-label={t('leave.previousMonth')} onClick={() => step(-1)}>
+              ‹
+            </button>
+            <button type="button" aria-label={t('leave.nextMonth')} onClick={() => step(1)}>
+              ›
+            </button>
+          </div>
+          <Link to="/schedule" search={{ ...search, view: undefined, month: undefined }}>
+            {t('leave.showShifts')}
+          </Link>
+        </div>
+        <h1>
+          {t('leave.calendar')}: {month(monthAfter(0))}
+        </h1>
+        <Suspense>
+          <LeaveMonth group={group} first={first} />
+        </Suspense>
+      </main>
+      <aside className="moving pane" aria-label={t('roster.requests')}>
+        <Requests group={group} />
+      </aside>
+    </div>
   );
 }
 
@@ -119,6 +169,11 @@ function WeekPage({ week, now, children }: { week: Week; now: number; children: 
           </div>
           <div className="acts">
             {plans && (
+              <Link to="/schedule" search={{ ...search, view: 'leave' }}>
+                {t('leave.calendar')}
+              </Link>
+            )}
+            {plans && (
               <Link to="/schedule" search={{ ...search, view: editing ? undefined : 'edit' }}>
                 {t(editing ? 'roster.view' : 'roster.edit')}
               </Link>
@@ -129,7 +184,14 @@ function WeekPage({ week, now, children }: { week: Week; now: number; children: 
         <Late of={read.error ? read : ofSkill} />
         {roster && (
           <Suspense>
-            {editing && <DraftActions week={week} roster={roster} misses={misses(roster.fits)} />}
+            {editing && (
+              <DraftActions
+                key={`${week.staff_group_id} ${week.week}`}
+                week={week}
+                roster={roster}
+                misses={misses(roster.fits)}
+              />
+            )}
             <ExpectedMiss week={week} roster={roster} />
             <SkillChoice roster={roster} chosen={skill} now={now} />
             <CoverChart week={week} roster={roster} skill={skill} day={day} now={now} />

@@ -1,23 +1,35 @@
 import { parseDate } from '@internationalized/date';
 import { useMutation } from '@tanstack/react-query';
-import { useState, type FormEvent, type ReactNode } from 'react';
+import { useEffect, useState, type FormEvent, type ReactNode } from 'react';
 import { Button, Dialog, Heading, Modal, ModalOverlay } from 'react-aria-components';
 
 import { useNames } from '../../api/names';
-import { changeShifts, useRosterChange, type AgentWeek, type Roster, type Shift, type Week } from '../../api/rosters';
+import {
+  changeShifts,
+  useRosterChange,
+  type Activity,
+  type AgentWeek,
+  type Roster,
+  type Shift,
+  type Week,
+} from '../../api/rosters';
 import { matcher, compareNames } from '../../format/text';
 import { useFormats, useText } from '../../i18n/text';
 import { Failed } from '../../parts/Why';
 import { HoursCells, HoursHeadings } from './hours/HoursColumns';
 import { CellNotes, dayFitOf, DayFitText, type DayFit } from './patterns/CellNotes';
+import { useDayText } from './patterns/dayText';
 import { PatternEditor } from './patterns/PatternEditor';
 import { ShareAverages, ShareCells, ShareHeadings, type Share } from './patterns/ShareColumns';
 import { AgentSkills } from './skills/AgentSkills';
-import { dayAt, DAYS, groupShifts, midnight, onLeave, useRosterFormats } from './figures';
-import { clockText, readShift, SPANS, spansText } from './typedShift';
+import { dayAt, DAYS, groupShifts, midnight, onLeave } from './figures';
+import { useShiftText } from './shiftParts';
+import { clockText, readShift, SPANS, spansText, TYPED_ACTIVITIES } from './typedShift';
 
 const ROW_COUNT = 100;
+const FIRST_ROW_COUNT = 10;
 const USUAL_TIMES = { start: '09:00', end: '17:30' };
+const NOTED_KINDS = new Set<Activity['kind']>(['PLANNED_KIND_MEETING', 'PLANNED_KIND_COACHING', 'PLANNED_KIND_LEAVE']);
 
 interface Cell {
   agentId: string;
@@ -38,12 +50,17 @@ export function WeekGrid({ week, roster, groupAgents }: Props): ReactNode {
   const t = useText();
   const name = useNames();
   const { shortDay, weekday } = useFormats();
-  const { span } = useRosterFormats();
+  const { times, activity } = useShiftText();
+  const { span: daySpan } = useDayText();
   const [cell, setCell] = useState<Cell>();
   const [sought, setSought] = useState('');
   const [patternAgent, setPatternAgent] = useState<string>();
   const [sharesShown, setSharesShown] = useState(false);
   const [sorted, setSorted] = useState<Share>();
+  // React restarts the first render of a lazy component at each tick of a live figure, so a long one would never end.
+  const [rowCount, setRowCount] = useState(FIRST_ROW_COUNT);
+  // oxlint-disable-next-line react/set-state-in-effect -- this second render cannot be interrupted
+  useEffect(() => setRowCount(ROW_COUNT), []);
   const fits = new Map(roster.fits.map((it) => [it.agentId, it]));
   const dates = DAYS.map((days) => parseDate(week.week).add({ days }).toString());
   const fitOn = (agentId: string, day: number) => dayFitOf(fits.get(agentId), day, dates[day] ?? '');
@@ -54,8 +71,14 @@ export function WeekGrid({ week, roster, groupAgents }: Props): ReactNode {
     .filter((it) => matcher(sought)(name(it.agentId)))
     .toSorted((one, other) => rank(other) - rank(one) || compareNames(name(one.agentId), name(other.agentId)));
   const leave = t('roster.kind', { kind: 'leave' });
+  // A day without a shift shows its part-day leave too, so that the planner can plan around it.
+  const noted = (agentId: string, day: number): Activity[] =>
+    shifts.get(`${agentId} ${day}`)?.flatMap((shift) => shift.activities.filter((it) => NOTED_KINDS.has(it.kind))) ??
+    roster.leave
+      .filter((it) => it.partDay && it.agentId === agentId && dayAt(roster, it.fromMs) === day)
+      .map(({ fromMs, toMs }) => ({ fromMs, toMs, kind: 'PLANNED_KIND_LEAVE' }));
   const button = (agentId: string, day: number, shift: Shift | undefined) => {
-    const text = shift ? span(shift) : onLeave(roster, agentId, day) ? leave : '+';
+    const text = shift ? times(shift) : onLeave(roster, agentId, day) ? leave : '+';
     return (
       <button
         key={shift ? `${shift.fromMs} ${shift.toMs}` : ''}
@@ -113,7 +136,7 @@ export function WeekGrid({ week, roster, groupAgents }: Props): ReactNode {
           </thead>
           <tbody>
             {sharesShown && <ShareAverages among={agents.flatMap((it) => fits.get(it.agentId) ?? [])} />}
-            {agents.slice(0, ROW_COUNT).map((agent) => (
+            {agents.slice(0, rowCount).map((agent) => (
               <tr key={agent.agentId}>
                 <th scope="row">
                   <button
@@ -133,7 +156,17 @@ export function WeekGrid({ week, roster, groupAgents }: Props): ReactNode {
                     {shifts.has(`${agent.agentId} ${day}`) && onLeave(roster, agent.agentId, day) && (
                       <span className="cell-note quiet">{leave}</span>
                     )}
-                    <CellNotes of={fitOn(agent.agentId, day)} shift={shifts.get(`${agent.agentId} ${day}`)?.[0]} />
+                    {noted(agent.agentId, day).map((it) => (
+                      <span key={`${it.fromMs} ${it.kind}`} className="cell-note quiet">
+                        {activity(it)}
+                      </span>
+                    ))}
+                    <CellNotes
+                      of={fitOn(agent.agentId, day)}
+                      shift={shifts.get(`${agent.agentId} ${day}`)?.[0]}
+                      span={daySpan}
+                      shiftSpan={times}
+                    />
                   </td>
                 ))}
                 {sharesShown ? (
@@ -201,32 +234,23 @@ function ShiftForm({ week, cell, zone, done }: { week: Week; cell: Cell; zone: s
   };
   return (
     <form className="fields" onSubmit={submit}>
-      <label>
-        {t('roster.start', { zone: city(zone) })}
-        <input name="start" type="time" required defaultValue={shift ? clockText(shift.fromMs, zone) : usual.start} />
-      </label>
-      <label>
-        {t('roster.end')}
-        <input name="end" type="time" required defaultValue={shift ? clockText(shift.toMs, zone) : usual.end} />
-      </label>
-      <label>
-        {t('roster.breaks')}
-        <input
-          name="breaks"
-          pattern={SPANS}
-          placeholder="12:00-12:30"
-          defaultValue={spansText(shift, 'PLANNED_KIND_BREAK', zone)}
-        />
-      </label>
-      <label>
-        {t('roster.mark', { mark: 'training' })}
-        <input
-          name="training"
-          pattern={SPANS}
-          placeholder="15:00-16:00"
-          defaultValue={spansText(shift, 'PLANNED_KIND_TRAINING', zone)}
-        />
-      </label>
+      <div className="field-pair">
+        {' '}
+        <label>
+          {t('roster.start', { zone: city(zone) })}
+          <input name="start" type="time" required defaultValue={shift ? clockText(shift.fromMs, zone) : usual.start} />
+        </label>
+        <label>
+          {t('roster.end')}
+          <input name="end" type="time" required defaultValue={shift ? clockText(shift.toMs, zone) : usual.end} />
+        </label>
+      </div>{' '}
+      {TYPED_ACTIVITIES.map(({ kind, label, example }) => (
+        <label key={kind}>
+          {t(label)}
+          <input name={kind} pattern={SPANS} placeholder={example} defaultValue={spansText(shift, kind, zone)} />
+        </label>
+      ))}
       <label className="choice">
         <input name="pinned" type="checkbox" defaultChecked={shift?.pinned ?? true} />
         {t('roster.pinned')}

@@ -13,10 +13,14 @@ export const midnight = (roster: Roster, day: number): number => Number(roster.m
 export const dayAt = (roster: Roster, ms: number | string): number =>
   DAYS.findIndex((day) => midnight(roster, day) <= Number(ms) && Number(ms) < midnight(roster, day + 1));
 
+/** Leave for a part of the day is no day off. */
 export const onLeave = (roster: Roster, agentId: string, day: number): boolean =>
   roster.leave.some(
     (it) =>
-      it.agentId === agentId && Number(it.fromMs) <= midnight(roster, day) && midnight(roster, day) < Number(it.toMs),
+      it.agentId === agentId &&
+      !it.partDay &&
+      Number(it.fromMs) <= midnight(roster, day) &&
+      midnight(roster, day) < Number(it.toMs),
   );
 
 /** A day's part of a list by quarter-hours. A day with a clock change has 92 or 100. */

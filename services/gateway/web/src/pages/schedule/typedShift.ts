@@ -8,6 +8,15 @@ const TIME = String.raw`(?:[01]?\d|2[0-3]):[0-5]\d`;
 /** `12:00-12:30 15:00-15:15`, for an input's `pattern`. */
 export const SPANS = String.raw`\s*(?:${TIME}\s*[\-–]\s*${TIME}[\s,;]*)*`;
 
+/** What a planner types as spans. The server adds leave by itself. */
+export const TYPED_ACTIVITIES = [
+  { kind: 'PLANNED_KIND_BREAK', label: 'roster.breaks', example: '12:00-12:30' },
+  { kind: 'PLANNED_KIND_GAP', label: 'roster.gaps', example: '12:00-16:00' },
+  { kind: 'PLANNED_KIND_TRAINING', label: 'roster.training', example: '15:00-16:00' },
+  { kind: 'PLANNED_KIND_MEETING', label: 'roster.meetings', example: '10:00-10:30' },
+  { kind: 'PLANNED_KIND_COACHING', label: 'roster.coaching', example: '14:00-14:30' },
+] as const;
+
 const two = (number: number) => String(number).padStart(2, '0');
 
 export function clockText(ms: string, zone: string): string {
@@ -32,8 +41,8 @@ export function readShift(agentId: string, day: CalendarDate, zone: string, fiel
         .getTime(),
     );
   };
-  const activities = (field: string, kind: Activity['kind']): Activity[] =>
-    [...String(fields.get(field)).matchAll(/([\d:]+)\s*[-–]\s*([\d:]+)/g)].map(([, from = '', to = '']) => ({
+  const activities = (kind: Activity['kind']): Activity[] =>
+    [...String(fields.get(kind)).matchAll(/([\d:]+)\s*[-–]\s*([\d:]+)/g)].map(([, from = '', to = '']) => ({
       fromMs: at(from),
       toMs: at(to),
       kind,
@@ -42,7 +51,7 @@ export function readShift(agentId: string, day: CalendarDate, zone: string, fiel
     agentId,
     fromMs: at(String(fields.get('start'))),
     toMs: at(String(fields.get('end'))),
-    activities: [...activities('breaks', 'PLANNED_KIND_BREAK'), ...activities('training', 'PLANNED_KIND_TRAINING')],
+    activities: TYPED_ACTIVITIES.flatMap((it) => activities(it.kind)),
     pinned: fields.has('pinned'),
   };
 }

@@ -91,6 +91,7 @@ export const ACTIONS: Record<string, MessageId> = {
   work_patterns_set: 'roster.auditPatterns',
   shift_request_decided: 'roster.auditDecided',
   absence_recorded: 'roster.auditAbsence',
+  leave_allowance_set: 'leave.auditAllowance',
   exceptions_excused: 'roster.auditExcused',
   traffic_moved: 'audit.trafficMoved',
   report_store_rebuilt: 'audit.reportStoreRebuilt',

@@ -1,4 +1,4 @@
-/** The operator's work rules, shift templates and rules of adherence. */
+/** The operator's work rules, shift templates, leave and rules of adherence. */
 
 import type { ReactNode } from 'react';
 
@@ -21,6 +21,7 @@ import { newId } from '../fields/ids';
 import { Part, useBound } from '../fields/scope';
 import { msOfSpan, spanOf } from '../fields/spans';
 import { GERMAN_LAW, useWorkRuleOptions } from '../fields/workRules';
+import { LeaveRules } from './LeaveRules';
 
 const MINUTE_MS = 60_000;
 const BALANCE_PERIODS = ['month', 'quarter', 'half_year', 'year'];
@@ -51,6 +52,7 @@ export function RosterRules({ reasons }: { reasons: string[] }): ReactNode {
     <Part at="rosters">
       <WorkRules />
       <Templates groups={groups} />
+      <LeaveRules groups={groups} />
       <OwnProblems />
       <Part at="adherence">
         <Section title={t('setup.key.adherence')}>
@@ -104,6 +106,8 @@ function Templates({ groups }: { groups: Option[] }): ReactNode {
             show={showMinutes}
             read={readMinutes}
           />
+          <SpanField k="gap" unit="hours" hint={t('roster.gapHint')} />
+          <SpanField k="gap_after" unit="hours" hint={t('roster.gapAfterHint')} />
           <ChipsField k="staff_groups" options={groups} empty={t('roster.allGroups')} />
           <ChipsField
             k="work_rules"
@@ -135,6 +139,7 @@ function WorkRules(): ReactNode {
       {() => (
         <>
           <SpanField k="day_max" unit="hours" />
+          <SpanField k="spread_max" unit="hours" hint={t('roster.spreadHint')} />
           <SpanField k="week_max" unit="hours" />
           <SpanField k="rest_min" unit="hours" />
           <CountField k="work_days_max" />

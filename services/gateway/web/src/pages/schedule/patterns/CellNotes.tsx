@@ -3,7 +3,6 @@ import type { ReactNode } from 'react';
 import type { AgentFit } from '../../../api/workforce/patterns';
 import type { Shift } from '../../../api/rosters';
 import { useText } from '../../../i18n/text';
-import { useRosterFormats } from '../figures';
 import { cycleDayOf, type CycleDay } from './cycle';
 import { useDayText } from './dayText';
 
@@ -22,11 +21,17 @@ export const dayFitOf = (fit: AgentFit | undefined, day: number, date: string): 
   preferenceMissed: fit?.missedPreferenceDates.includes(date) ?? false,
 });
 
+interface Props {
+  of: DayFit;
+  shift: Shift | undefined;
+  /** The grid makes these formats once: one set for each of its 700 cells takes seconds. */
+  span: (day: CycleDay) => string;
+  shiftSpan: (shift: Shift) => string;
+}
+
 /** The lines below a cell's shift. A preference that is kept shows only on a day that is still open. */
-export function CellNotes({ of, shift }: { of: DayFit; shift: Shift | undefined }): ReactNode {
+export function CellNotes({ of, shift, span, shiftSpan }: Props): ReactNode {
   const t = useText();
-  const { span } = useDayText();
-  const { span: shiftSpan } = useRosterFormats();
   const { pattern, preference, fixedMissed, preferenceMissed } = of;
   const repeated = shift && shiftSpan(shift) === span(pattern);
   const open = !shift && (pattern.kind === 'any' || pattern.kind === 'window');

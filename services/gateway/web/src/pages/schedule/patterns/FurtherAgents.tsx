@@ -1,8 +1,7 @@
 import type { ReactNode } from 'react';
 
-import { useNames } from '../../../api/names';
-import { compareNames } from '../../../format/text';
 import { useText } from '../../../i18n/text';
+import { AGENT_COUNT_MAX, AgentPicker } from '../AgentPicker';
 import { DAY_COUNT_MAX, WEEK_DAY_COUNT, wholeWeeks, type CycleDay } from './cycle';
 
 /** The further agents of a pattern, in order, and the stagger in days as it is typed. */
@@ -20,11 +19,8 @@ interface Props {
 
 export function FurtherAgents({ among, days, sharing, onChange }: Props): ReactNode {
   const t = useText();
-  const name = useNames();
   if (among.length === 0) return null;
   const { agentIds, stagger } = sharing;
-  const left = among.filter((it) => !agentIds.includes(it)).toSorted((a, b) => compareNames(name(a), name(b)));
-  const add = (added: string[]) => onChange({ ...sharing, agentIds: [...agentIds, ...added] });
   const place = (nth: number) => {
     const dayCount = ((nth + 1) * Number(stagger)) % days.length;
     const weekly = wholeWeeks(days) && dayCount % WEEK_DAY_COUNT === 0;
@@ -37,40 +33,14 @@ export function FurtherAgents({ among, days, sharing, onChange }: Props): ReactN
       <legend>
         <b>{t('roster.furtherAgents')}</b>
       </legend>
-      <ol>
-        {agentIds.map((id, nth) => (
-          <li key={id} className="heading">
-            <span>
-              {name(id)} <span className="quiet small">{place(nth)}</span>
-            </span>
-            <button
-              type="button"
-              className="link small"
-              aria-label={`${t('roster.removeAgent')}: ${name(id)}`}
-              onClick={() => onChange({ ...sharing, agentIds: agentIds.filter((it) => it !== id) })}
-            >
-              {t('roster.removeAgent')}
-            </button>
-          </li>
-        ))}
-      </ol>
-      {left.length > 0 && (
-        <div className="acts">
-          <select aria-label={t('roster.addAgent')} value="" onChange={({ target }) => add([target.value])}>
-            <option value="">{t('roster.addAgent')}</option>
-            {left.map((id) => (
-              <option key={id} value={id}>
-                {name(id)}
-              </option>
-            ))}
-          </select>
-          {left.length > 1 && (
-            <button type="button" onClick={() => add(left)}>
-              {t('roster.addAllAgents', { count: left.length })}
-            </button>
-          )}
-        </div>
-      )}
+      <AgentPicker
+        among={among}
+        chosen={agentIds}
+        onChange={(chosen) => onChange({ ...sharing, agentIds: chosen })}
+        // The request also has the agent whose pattern is edited.
+        countMax={AGENT_COUNT_MAX - 1}
+        note={place}
+      />
       {agentIds.length > 0 && (
         <div>
           <label>

@@ -40,7 +40,7 @@ export const weekdayOf = (date: CalendarDate): number => getDayOfWeek(date, 'en-
 
 const clockOf = (minute: number) =>
   [Math.floor(minute / 60), minute % 60].map((it) => String(it).padStart(2, '0')).join(':');
-const minuteOf = (clock: string) => Number(clock.slice(0, 2)) * 60 + Number(clock.slice(3, 5));
+export const minuteOf = (clock: string) => Number(clock.slice(0, 2)) * 60 + Number(clock.slice(3, 5));
 
 export function cycleDayOf(day: PatternDay | undefined): CycleDay {
   const kind = (Object.keys(KINDS) as DayKind[]).find((it) => KINDS[it] === day?.kind) ?? 'any';

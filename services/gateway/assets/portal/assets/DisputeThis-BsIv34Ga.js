@@ -1,0 +1,1 @@
+export{t as DisputeThis}from"./DisputeThis-Cy5haX4-.js";

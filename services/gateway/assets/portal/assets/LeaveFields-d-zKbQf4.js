@@ -1,1 +1,0 @@
-import{vt as e}from"./parts-BOj7bI_p.js";import{B as t}from"./fields-BYLlV1-H.js";import{nt as n}from"./packages-CzhcXf9U.js";var r=n();function i(){let n=e();return r.jsxs(r.Fragment,{children:[r.jsx(t,{name:`first`,label:n(`roster.firstDay`),isRequired:!0}),r.jsx(t,{name:`last`,label:n(`roster.lastDay`)})]})}export{i as t};

@@ -1,0 +1,1 @@
+export{t as CallerHistory,n as Timeline}from"./Timeline-j863-nk8.js";
