@@ -21,6 +21,8 @@ pub fn with_work_rules(document: &str) -> String {
     shift_templates:
       - { starts: 07:00-13:30, every: 30m, length: 8h30m }
       - { starts: 07:00-18:00, length: 4h }
+    leave_types: [{ id: lvt_annual, name: Annual leave, days: 30, carry_over_max: 5 }, { id: lvt_unpaid, name: Unpaid leave }]
+    leave_quotas: [{ agents_max: 4 }]
     adherence: { target: 85 %, training_reasons: [training] }
 ";
     document.replacen(anchor, &format!("{rosters}{anchor}"), 1)
