@@ -127,9 +127,23 @@ impl Context {
         + Send
         + 'static,
     ) -> Result<(), Status> {
+        self.decide_and_answer(|rows, directory, now| Ok((decide(rows, directory, now)?, ()))).await
+    }
+
+    /// As [`Context::decide`], for a decision that also has an answer.
+    pub async fn decide_and_answer<T: Send + 'static>(
+        &self,
+        decide: impl FnOnce(&dyn Rows, &Directory, Timestamp) -> Result<(Vec<WorkforceFact>, T), Status>
+        + Send
+        + 'static,
+    ) -> Result<T, Status> {
         let port = self.0.port(Cell(0))?;
-        let decided =
-            port.try_run(|(turn, facts)| decide(&*turn.rows, turn.directory, turn.now).map(|it| *facts = it));
+        let decided = port.try_run(|(turn, facts)| {
+            decide(&*turn.rows, turn.directory, turn.now).map(|(decided, answer)| {
+                *facts = decided;
+                answer
+            })
+        });
         match decided.await {
             // Each attempt mints new ids, so the gateway must not repeat it by itself.
             Err(RequestError::Unconfirmed) => Err(status_of(

@@ -67,22 +67,6 @@ impl RosterApi {
             .await
     }
 
-    /// As [`RosterApi::decide`], with an answer.
-    async fn decide_and_answer<T: Send + 'static>(
-        &self,
-        decide: impl FnOnce(&Planner<'_>) -> Result<(WorkforceFact, T), Rejection> + Send + 'static,
-    ) -> Result<T, Status> {
-        let (sender, answer) = tokio::sync::oneshot::channel();
-        self.decide(move |planner| {
-            let (fact, answer) = decide(planner)?;
-            // The receiver is gone only when the request was cancelled.
-            let _ = sender.send(answer);
-            Ok(vec![fact])
-        })
-        .await?;
-        answer.await.map_err(|_| Status::internal("the decision gave no answer"))
-    }
-
     fn week(&self, staff_group_id: &str, date: &str) -> Result<Week, Status> {
         let staff_group_id = id(staff_group_id)?;
         self.context.read(|rows, directory, now| {

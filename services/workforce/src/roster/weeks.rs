@@ -15,7 +15,7 @@ use trunkline_workforce_rules::roster::{
     ActivityRequest, Attendance, Candidate, Need, Planner, Rejection, Week,
 };
 
-use super::{RosterApi, instant, read_days, sheets, views};
+use super::{RosterApi, instant, read_days, refused, sheets, views};
 use crate::api::{Answer, blocking, id, invalid, optional_id};
 
 const SHORTFALL_COUNT_MAX: usize = 10;
@@ -74,7 +74,16 @@ impl RosterService for RosterApi {
         };
         let (need, _) = self.needed_if_known(&week).await?;
         let found = self
-            .decide_and_answer(move |planner| planner.plan_activity(&week, &need, &activity, &request.author))
+            .context
+            .decide_and_answer(move |rows, directory, now| {
+                let planned = Planner::new(rows, directory, now).plan_activity(
+                    &week,
+                    &need,
+                    &activity,
+                    &request.author,
+                );
+                planned.map(|(fact, found)| (vec![fact], found)).map_err(refused)
+            })
             .await?;
         let mut missing_agent_ids = request.agent_ids;
         missing_agent_ids.retain(|id| found.iter().all(|it| it.agent_id.as_str() != id));
