@@ -6,6 +6,7 @@ use trunkline_model::facts::AdherenceRules;
 use trunkline_model::facts::workforce::PlannedKind;
 use trunkline_model::vocabulary::{Millis, Timestamp};
 
+use super::week::overlap;
 use super::{Excuse, ShiftVersion};
 
 /// Time on queue is set against the roster when it is at most this far from a shift.
@@ -205,10 +206,6 @@ impl AgentPlan {
 
 fn span_at(spans: &[ActualSpan], at: Timestamp) -> Option<&ActualSpan> {
     spans.get(spans.partition_point(|it| it.to <= at)).filter(|it| it.from <= at)
-}
-
-fn overlap(one: (Timestamp, Timestamp), other: (Timestamp, Timestamp)) -> Millis {
-    Millis((one.1.min(other.1).0 - one.0.max(other.0).0).max(0))
 }
 
 /// An agent may sign out for a break, which is no working time.

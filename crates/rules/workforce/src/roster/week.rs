@@ -30,8 +30,7 @@ impl Week {
     /// # Errors
     /// When the year is not from 2000 to 2199.
     pub fn new(staff_group_id: StaffGroupId, date: Date, zone: TimeZone) -> Result<Self, Rejection> {
-        let monday =
-            plausible(date)?.saturating_sub(i32::from(date.weekday().to_monday_zero_offset()).days());
+        let (monday, _) = weekday(plausible(date)?);
         let days = -MARGIN_DAY_COUNT..=7 + MARGIN_DAY_COUNT;
         let midnights = days.map(|day| instant(&zone, monday.saturating_add(day.days()), 0)).collect();
         Ok(Self { staff_group_id, monday, zone, midnights })
@@ -84,6 +83,16 @@ impl Week {
             |at: Timestamp| ((at.0 - self.midnight(0).0 + QUARTER.0 / 2 - 1).max(0) / QUARTER.0) as usize;
         index(from).min(count)..index(to).min(count)
     }
+}
+
+/// The Monday of a date's week, and the days since then.
+pub(super) fn weekday(date: Date) -> (Date, usize) {
+    let nth = date.weekday().to_monday_zero_offset();
+    (date.saturating_sub(i32::from(nth).days()), nth as usize)
+}
+
+pub(super) fn overlap(one: (Timestamp, Timestamp), other: (Timestamp, Timestamp)) -> Millis {
+    Millis((one.1.min(other.1).0 - one.0.max(other.0).0).max(0))
 }
 
 pub(super) fn plausible(date: Date) -> Result<Date, Rejection> {

@@ -9,6 +9,7 @@ use trunkline_model::vocabulary::{Millis, Timestamp};
 
 use super::person::PersonInput;
 use crate::roster::leave::with_leave;
+use crate::roster::week::overlap;
 
 impl PersonInput<'_> {
     /// `None` when one of the `given` shifts has the leave, or no shift fits the rules and the contract.
@@ -40,15 +41,15 @@ impl PersonInput<'_> {
     /// in the span, and then those that suit the agent and the need best.
     fn shifts_over(&self, (from, to): (Timestamp, Timestamp)) -> Vec<Shift> {
         let Self { week, agent_id, limits, .. } = *self;
-        let overlap = |it: &Shift| -> i64 {
+        let taken = |it: &Shift| -> i64 {
             let parts = it.spans_outside(|kind| kind == PlannedKind::Gap);
-            parts.map(|(start, end)| (end.min(to).0 - start.max(from).0).max(0)).sum()
+            parts.map(|part| overlap(part, (from, to)).0).sum()
         };
         let mut found = Vec::new();
         for (option, usable) in self.options.iter().zip(self.usable) {
             for (day, shift) in option.shifts.iter().enumerate() {
                 if usable[day]
-                    && overlap(shift) > 0
+                    && taken(shift) > 0
                     && limits.pattern.fixed(day).is_none()
                     && limits.pattern.admits(day, shift)
                 {
@@ -57,8 +58,8 @@ impl PersonInput<'_> {
                 }
             }
         }
-        let most = found.iter().map(|it| overlap(&it.0)).max().unwrap_or(0);
-        found.retain(|it| 4 * overlap(&it.0) >= 3 * most);
+        let most = found.iter().map(|it| taken(&it.0)).max().unwrap_or(0);
+        found.retain(|it| 4 * taken(&it.0) >= 3 * most);
         found.sort_by_cached_key(|(shift, cost)| {
             let quarters = shift.on_queue().flat_map(|(from, to)| week.quarters(from, to, self.needed.len()));
             let needs: Vec<u32> = quarters.map(|it| self.needed[it]).collect();

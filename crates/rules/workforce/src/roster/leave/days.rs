@@ -7,7 +7,7 @@ use jiff::civil::Date;
 use trunkline_model::facts::workforce::{PatternDayKind, PlannedKind, RequestStatus};
 use trunkline_model::vocabulary::{AbsenceId, AgentId, Millis, Timestamp};
 
-use crate::roster::week::{instant, local};
+use crate::roster::week::{instant, local, overlap, weekday};
 use crate::roster::{Absence, Leave, Planner};
 
 pub(super) const WHOLE_DAY: i32 = 100;
@@ -126,8 +126,7 @@ impl Planner<'_> {
         }
         let shares = shifts.iter().map(|it| {
             let work = it.spans_outside(|kind| matches!(kind, PlannedKind::Break | PlannedKind::Gap));
-            let taken =
-                work.map(|(from, to)| Millis((to.min(absence.to).0 - from.max(absence.from).0).max(0))).sum();
+            let taken = work.map(|span| overlap(span, (absence.from, absence.to))).sum();
             share(taken, it.work_and_leave())
         });
         shares.sum()
@@ -138,12 +137,6 @@ impl Planner<'_> {
         let (monday, nth) = weekday(date);
         self.pattern_days(agent_id, monday, None)[nth].kind == PatternDayKind::Off
     }
-}
-
-/// The Monday of a date's week, and the days since then.
-pub(super) fn weekday(date: Date) -> (Date, usize) {
-    let nth = date.weekday().to_monday_zero_offset();
-    (date.saturating_sub(i32::from(nth).days()), nth as usize)
 }
 
 /// `2.5`.

@@ -7,8 +7,8 @@ use jiff::civil::Date;
 use trunkline_model::facts::workforce::RequestStatus::{Approved, Requested};
 use trunkline_model::vocabulary::{AgentId, StaffGroupId, Timestamp};
 
-use super::days::{WHOLE_DAY, weekday};
-use crate::roster::week::instant;
+use super::days::WHOLE_DAY;
+use crate::roster::week::{instant, weekday};
 use crate::roster::{Absence, DAY, Planner, Rule, Violation};
 
 /// The leave of a staff group on one day, in hundredths of an agent.
@@ -21,7 +21,7 @@ pub struct LeaveDay {
     pub requested: i32,
 }
 
-/// The approved and the requested share of each agent who is away, by staff group and date.
+/// The approved and the requested share of each absent agent, by staff group and date.
 pub(super) type QuotaUse = BTreeMap<(StaffGroupId, Date), BTreeMap<AgentId, [i32; 2]>>;
 
 impl Planner<'_> {
@@ -80,7 +80,7 @@ impl Planner<'_> {
 
     fn quota_use(&self, first: Date) -> QuotaUse {
         let (month, mut used) = (self.days(first, 0..first.days_in_month().into()), QuotaUse::new());
-        // Only an agent who is defined now can have got leave.
+        // A request needs an agent of today, and a removed agent takes no place.
         for agent_id in self.directory.agents(self.now).map(|it| &it.agent_id) {
             let leave = self.leave_of_year(agent_id, first).iter().map(|it| &it.absence);
             for absence in leave.filter(|it| it.from < month.end + DAY && month.start < it.to) {
