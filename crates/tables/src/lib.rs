@@ -4,6 +4,7 @@ pub mod amount;
 pub mod datetime;
 pub mod duration;
 pub mod fault;
+mod merged;
 pub mod notation;
 pub mod rows;
 pub mod sheet;

@@ -4,6 +4,8 @@ use std::io::Cursor;
 
 use calamine::{Data, ExcelDateTime, Range, Reader, SheetType, SheetVisible};
 
+use crate::merged;
+
 /// A time cell below this number of days is a duration or a time of day, not a date.
 const DURATION_DAYS_MAX: f64 = 366.0;
 
@@ -14,6 +16,15 @@ pub fn may_be_workbook(bytes: &[u8]) -> bool {
 
 /// The name and the CSV text of each visible sheet that has content. Line N of the text is row N of the sheet.
 pub fn sheets(bytes: &[u8]) -> Result<Vec<(String, String)>, String> {
+    read_sheets(bytes, false)
+}
+
+/// As [`sheets`], but a merged cell has its value in each of its rows and columns.
+pub fn unmerged_sheets(bytes: &[u8]) -> Result<Vec<(String, String)>, String> {
+    read_sheets(bytes, true)
+}
+
+fn read_sheets(bytes: &[u8], unmerged: bool) -> Result<Vec<(String, String)>, String> {
     let mut book = calamine::open_workbook_auto_from_rs(Cursor::new(bytes)).map_err(|_| {
         "this is a zip archive, or a damaged or encrypted workbook: unpack it, or save the table as CSV"
             .to_owned()
@@ -21,10 +32,13 @@ pub fn sheets(bytes: &[u8]) -> Result<Vec<(String, String)>, String> {
     let visible = book.sheets_metadata().iter();
     let visible = visible.filter(|it| it.visible == SheetVisible::Visible && it.typ == SheetType::WorkSheet);
     let names: Vec<String> = visible.map(|it| it.name.clone()).collect();
+    let areas = if unmerged { merged::areas(&mut book, bytes, &names) } else { Ok(merged::Areas::new()) };
+    let areas = areas.map_err(|error| format!("the merged cells cannot be read: {error}"))?;
     let mut sheets = Vec::new();
     for name in names {
         let cells = book.worksheet_range(&name);
-        let cells = cells.map_err(|error| format!("sheet `{name}` cannot be read: {error}"))?;
+        let mut cells = cells.map_err(|error| format!("sheet `{name}` cannot be read: {error}"))?;
+        merged::fill(&mut cells, areas.get(&name).map_or(&[], Vec::as_slice));
         if !cells.is_empty() {
             sheets.push((name, csv(&cells)));
         }

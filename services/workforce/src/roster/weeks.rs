@@ -15,6 +15,7 @@ use trunkline_workforce_rules::roster::{
     ActivityRequest, Attendance, Candidate, Need, Planner, Rejection, Week,
 };
 
+use super::sheets::RosterFile;
 use super::{RosterApi, instant, read_days, refused, sheets, views};
 use crate::api::{Answer, blocking, id, invalid, optional_id};
 
@@ -105,26 +106,24 @@ impl RosterService for RosterApi {
         let wire::ImportRosterRequest { staff_group_id, week, content, author } = request.into_inner();
         let week = self.editable(&staff_group_id, &week)?;
         let imported = week.clone();
-        let rows = blocking(move || Ok(sheets::rows(&content))).await?;
-        let shifts = self
-            .read(move |planner| {
-                sheet::read(planner, &imported, &rows.map_err(Rejection::Malformed)?, sheets::dates)
-            })
-            .await?;
-        let (staff_group_id, shift_count) = (week.staff_group_id.clone(), shifts.len() as u32);
-        let fact = WorkforceFact::RosterDrafted {
-            staff_group_id,
-            week: week.monday.to_string(),
-            shifts,
-            seed_number: 0,
-            move_count: 0,
-            author,
-        };
-        self.decide(move |_| Ok(vec![fact])).await?;
-        Ok(Response::new(wire::ImportRosterResponse {
-            shift_count,
-            violations: self.draft_violations(week).await?,
-        }))
+        let file = blocking(move || Ok(RosterFile::new(&imported, &content))).await?;
+        let imported = week.clone();
+        let import =
+            self.read(move |planner| file.map_err(Rejection::Malformed)?.read(planner, &imported)).await?;
+        let (mut answer, imported) = (import.summary(&week), week.clone());
+        self.decide(move |planner| {
+            Ok(vec![WorkforceFact::RosterDrafted {
+                shifts: import.draft(planner, &imported)?,
+                week: imported.monday.to_string(),
+                staff_group_id: imported.staff_group_id,
+                seed_number: 0,
+                move_count: 0,
+                author,
+            }])
+        })
+        .await?;
+        answer.violations = self.draft_violations(week).await?;
+        Ok(Response::new(answer))
     }
 
     async fn download_roster(

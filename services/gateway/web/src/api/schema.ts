@@ -7640,8 +7640,8 @@ export interface paths {
         get?: never;
         put?: never;
         /**
-         * Replaces the draft by the shifts of a CSV file or a workbook.
-         * @description Replaces the draft by the shifts of a CSV file or a workbook.
+         * Reads a CSV file or a workbook into the draft. A list replaces all shifts, and a grid those of its agents and days.
+         * @description Reads a CSV file or a workbook into the draft. A list replaces all shifts, and a grid those of its agents and days.
          */
         post: operations["ImportRoster"];
         delete?: never;
@@ -19509,7 +19509,10 @@ export interface components {
         "trunkline.workforce.v1.ImportRosterRequest": {
             /** @description The person or key that asked for it. */
             author?: string;
-            /** @description The file, with the columns agent, date, start and end, and optionally breaks, training, pinned, meetings, coaching and gaps. */
+            /**
+             * @description The file. A list has the columns agent, date, start and end, and optionally breaks, training, pinned, meetings, coaching and
+             *     gaps. A grid has a row for each agent and a column for each date.
+             */
             content?: string;
             /** @description The staff group, `stg_…`. */
             staffGroupId?: string;
@@ -19518,6 +19521,12 @@ export interface components {
         };
         /** @description The answer of ImportRoster. */
         "trunkline.workforce.v1.ImportRosterResponse": {
+            /** @description The agents that were read. */
+            agentCount: number;
+            /** @description The days that were replaced, as `2027-03-24`. */
+            dates: string[];
+            /** @description The agents of a grid that were left out, because they are not in the staff group, `agt_…`. */
+            otherAgentIds: string[];
             /** @description The shifts that were read. */
             shiftCount: number;
             /** @description The rules that the draft breaks now; at most 200. */

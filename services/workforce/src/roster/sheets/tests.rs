@@ -1,21 +1,23 @@
 //! Files for the week of Monday 1 March 2027, whose dates can be read in two orders.
 
+mod grid;
+
 use std::collections::BTreeMap;
 
 use trunkline_directory_rules::Directory;
-use trunkline_model::facts::workforce::Shift;
+use trunkline_model::facts::workforce::PlannedKind;
 use trunkline_model::facts::{Agent, DirectoryFact, Operator, StaffGroup};
 use trunkline_model::kernel::replay;
 use trunkline_model::samples::{self, id};
 use trunkline_model::vocabulary::Timestamp;
-use trunkline_workforce_rules::roster::Planner;
 
 use super::*;
 
 /// The shifts that a file gives.
 fn import(bytes: &[u8]) -> Result<String, String> {
-    let operator =
-        Operator { staff_groups: vec![StaffGroup::new(id("stg_a"), Vec::new())], ..samples::operator() };
+    let queue = samples::queue("support");
+    let group = StaffGroup::new(id("stg_a"), vec![queue.queue_id.clone()]);
+    let operator = Operator { staff_groups: vec![group], ..samples::operator() };
     let agent = |(name, full_name, number): (&str, &str, &str)| {
         DirectoryFact::AgentDefined(Agent {
             name: full_name.into(),
@@ -23,19 +25,36 @@ fn import(bytes: &[u8]) -> Result<String, String> {
             ..samples::agent(name)
         })
     };
-    let agents = [("anna", "Anna", "2"), ("ben", "Jörg", "1"), ("cleo", "Клео", "3")].map(agent);
-    let facts = [samples::revision(1, 0), DirectoryFact::OperatorDefined(operator)];
+    let agents = [
+        ("anna", "Anna", "2"),
+        ("ben", "Jörg", "1"),
+        ("cleo", "Клео", "3"),
+        ("dana", "Dana Weber", "4"),
+        ("eli", "Sam Lee", "5"),
+        ("finn", "Sam Lee", "6"),
+    ]
+    .map(agent);
+    let facts = [
+        samples::revision(1, 0),
+        DirectoryFact::OperatorDefined(operator),
+        DirectoryFact::QueueDefined(queue),
+    ];
     let directory: Directory = replay(&[&facts[..], &agents[..]].concat());
     let stored = BTreeMap::new();
     let planner = Planner::new(&stored, &directory, Timestamp(1_800_000_000_000));
     let week = planner.week(&id("stg_a"), "2027-03-01").unwrap();
-    let shifts = sheet::read(&planner, &week, &rows(bytes)?, dates).map_err(|it| it.to_string())?;
+    let read = RosterFile::new(&week, bytes)?.read(&planner, &week);
+    let shifts = read.and_then(|it| it.draft(&planner, &week)).map_err(|it| it.to_string())?;
     let local = |at: Timestamp| week.zone.to_datetime(jiff::Timestamp::from_millisecond(at.0).unwrap());
     let shown = |it: &Shift| {
+        let gaps = it.activities.iter().filter(|it| it.kind == PlannedKind::Gap);
+        let gaps = gaps
+            .map(|it| format!("{} {}-", local(it.from).strftime("%H:%M"), local(it.to).strftime("%H:%M")));
         format!(
-            "{} {}-{}",
+            "{} {}-{}{}",
             &it.agent_id.as_str()[4..],
             local(it.from).strftime("%a %H:%M"),
+            String::from_iter(gaps),
             local(it.to).strftime("%H:%M")
         )
     };

@@ -19,20 +19,25 @@ const WEEKDAYS: [&str; 7] = [
     "sunday sun su sonntag so воскресенье вс",
 ];
 
-/// A text without the name of a weekday.
-fn without_weekday(text: &str) -> String {
+/// The weekday that a text names, counted from Monday, and the text without that name.
+pub(super) fn split_weekday(text: &str) -> (Option<i32>, String) {
     let lower = text.to_lowercase();
     for word in lower.split(|it: char| !it.is_alphanumeric()) {
-        if WEEKDAYS.iter().any(|names| names.split(' ').any(|it| it == word)) {
+        if let Some(day) = WEEKDAYS.iter().position(|names| is_among(names, word)) {
             let rest = lower.replacen(word, " ", 1);
-            return rest.trim_matches(|it: char| !it.is_alphanumeric()).to_owned();
+            return (Some(day as i32), rest.trim_matches(|it: char| !it.is_alphanumeric()).to_owned());
         }
     }
-    text.to_owned()
+    (None, text.to_owned())
+}
+
+/// Whether a word is one of those that blanks separate.
+pub(super) fn is_among(words: &str, word: &str) -> bool {
+    words.split(' ').any(|it| it == word)
 }
 
 /// The dates that a text can mean, by order. One without a year has the year that is nearest to the week.
-fn readings(week: &Week, text: &str, dates: DateReader) -> [Option<Date>; 3] {
+pub(super) fn readings(week: &Week, text: &str, dates: DateReader) -> [Option<Date>; 3] {
     let numbers: Vec<&str> =
         text.split(|it: char| !it.is_ascii_digit()).filter(|it| !it.is_empty()).collect();
     let found = |read: &[Option<Date>; 3]| read.iter().any(Option::is_some);
@@ -47,13 +52,13 @@ fn readings(week: &Week, text: &str, dates: DateReader) -> [Option<Date>; 3] {
 }
 
 /// The days from the week's Monday to a date.
-fn day_of(week: &Week, date: Date) -> i32 {
+pub(super) fn day_of(week: &Week, date: Date) -> i32 {
     (date - week.monday).get_days()
 }
 
 /// The week is known, so the order of day and month is never in doubt: only one reading is a day of it.
 pub(super) fn day(week: &Week, text: &str, dates: DateReader) -> Result<i32, String> {
-    let readings = readings(week, &without_weekday(text), dates);
+    let readings = readings(week, &split_weekday(text).1, dates);
     let found = readings.into_iter().flatten().map(|it| day_of(week, it)).find(|it| (0..7).contains(it));
     found.ok_or_else(|| format!("{} is not a date from {} to {}", quoted(text), week.monday, week.date(6)))
 }

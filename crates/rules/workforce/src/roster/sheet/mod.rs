@@ -1,6 +1,10 @@
-//! A week as a spreadsheet: one row a shift, in local time.
+//! A week as a spreadsheet: a list with one row a shift, in local time. [`grid`] reads the other form.
 
 mod cells;
+pub mod grid;
+mod grid_dates;
+mod grid_headings;
+mod shift_cell;
 
 use std::collections::BTreeMap;
 
@@ -127,15 +131,21 @@ pub fn read(
             Err(why) => problems.push(format!("line {line}: {why}")),
         }
     }
+    checked(problems)?;
+    if shifts.is_empty() {
+        Err(malformed("the file has no shifts"))
+    } else {
+        Ok(planner.joined(week, shifts))
+    }
+}
+
+/// Refuses a file with its first problems, if it has any.
+fn checked(mut problems: Vec<String>) -> Result<(), Rejection> {
     if problems.len() > PROBLEM_COUNT_MAX {
         problems[PROBLEM_COUNT_MAX] = format!("and {} more", problems.len() - PROBLEM_COUNT_MAX);
         problems.truncate(PROBLEM_COUNT_MAX + 1);
     }
-    match (problems.is_empty(), shifts.is_empty()) {
-        (true, false) => Ok(planner.joined(week, shifts)),
-        (true, true) => Err(malformed("the file has no shifts")),
-        (false, _) => Err(malformed(&problems.join("; "))),
-    }
+    if problems.is_empty() { Ok(()) } else { Err(Rejection::Malformed(problems.join("; "))) }
 }
 
 struct SheetReader<'a> {
@@ -158,24 +168,37 @@ fn agents_by_key<'a>(planner: &Planner<'a>, week: &Week) -> BTreeMap<String, Vec
     agents
 }
 
+/// The words of a name in alphabetical order, so that `Weber, Ben` is `Ben Weber`.
+fn name_key(name: &str) -> String {
+    let name = search_key(name);
+    let mut words =
+        Vec::from_iter(name.split(|it: char| it.is_whitespace() || it == ',').filter(|it| !it.is_empty()));
+    words.sort_unstable();
+    words.join(" ")
+}
+
 impl<'a> SheetReader<'a> {
     fn new(planner: &'a Planner<'a>, week: &'a Week, dates: DateReader) -> Self {
         let mut agents = agents_by_key(planner, week);
-        // A name is also found with `е` for `ё`, unless another agent has that spelling.
+        // A name is also found in another order and with `е` for `ё`, unless another agent has that spelling.
         let mut respelt: BTreeMap<String, Vec<&AgentId>> = BTreeMap::new();
-        for (key, named) in agents.iter().filter(|(key, _)| !agents.contains_key(&search_key(key))) {
-            respelt.entry(search_key(key)).or_default().extend(named.iter().copied());
+        for (key, named) in agents.iter().filter(|(key, _)| !agents.contains_key(&name_key(key))) {
+            respelt.entry(name_key(key)).or_default().extend(named.iter().copied());
         }
         agents.append(&mut respelt);
         Self { planner, week, dates, agents }
     }
 
+    fn agents_named(&self, text: &str) -> &[&'a AgentId] {
+        let named = self.agents.get(&text.to_lowercase()).or_else(|| self.agents.get(&name_key(text)));
+        named.filter(|_| !name_key(text).is_empty()).map_or(&[], Vec::as_slice)
+    }
+
     fn agent(&self, text: &str) -> Result<&'a AgentId, String> {
-        let named = self.agents.get(&text.to_lowercase()).or_else(|| self.agents.get(&search_key(text)));
-        match named.filter(|_| !text.is_empty()).map(Vec::as_slice) {
-            Some([only]) => Ok(only),
-            Some(_) => Err(format!("{} names several agents: use the id", quoted(text))),
-            None => Err(format!("{} is not an agent's id, staff number or name", quoted(text))),
+        match self.agents_named(text) {
+            [only] => Ok(only),
+            [] => Err(format!("{} is not an agent's id, staff number or name", quoted(text))),
+            _ => Err(format!("{} names several agents: use the id", quoted(text))),
         }
     }
 

@@ -4,6 +4,7 @@ mod activities;
 mod adherence;
 mod clock_change;
 mod draft;
+mod grid;
 mod hours;
 mod leave;
 mod part_leave;

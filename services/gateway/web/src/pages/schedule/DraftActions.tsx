@@ -18,23 +18,31 @@ import {
 import { staffGroupsQuery } from '../../api/reports/forecast';
 import { ServerText, useFormats, useText } from '../../i18n/text';
 import { Action } from '../../parts/Action';
-import { Failed } from '../../parts/Why';
+import { Failed, Refusal } from '../../parts/Why';
 import { useHoursText, wordOf } from './figures';
 import { RecordAbsence } from './leave/RecordAbsence';
 import { PlanActivity, PlannedTimes, type Planned } from './PlanActivity';
 
 const VIOLATION_COUNT = 10;
+/** In Base64 it fits the body of a request. */
+const FILE_BYTES_MAX = 750_000;
 const PRIORITIES: SolverPriority[] = ['SOLVER_PRIORITY_BALANCED', 'SOLVER_PRIORITY_COVER', 'SOLVER_PRIORITY_AGENTS'];
 
 /** What a planner does with the whole week, and the rules that it breaks. Publishing repeats `misses`. */
 export function DraftActions({ week, roster, misses }: { week: Week; roster: Roster; misses: string }): ReactNode {
   const t = useText();
   const name = useNames();
-  const { weekday } = useFormats();
+  const { weekday, list } = useFormats();
   const [planned, setPlanned] = useState<Planned>();
   const rosterChange = useRosterChange();
+  const [imported, setImported] = useState<Awaited<ReturnType<typeof importRoster>>>();
   // The times that were found no longer hold once the draft is replaced.
-  const change = (request: Promise<unknown>) => rosterChange(request).then(() => setPlanned(undefined));
+  async function change<T>(request: Promise<T>): Promise<T> {
+    const answer = await rosterChange(request);
+    setPlanned(undefined);
+    setImported(undefined);
+    return answer;
+  }
   const run = useMutation({ mutationFn: (act: () => Promise<unknown>) => act() });
   const { solver, violations } = roster;
   const overtime = useHoursText().total(roster.agents);
@@ -44,8 +52,11 @@ export function DraftActions({ week, roster, misses }: { week: Week; roster: Ros
       overtimeAllowed: fields.has('overtime'),
       priority: fields.get('priority') as SolverPriority,
     });
-  const upload = async (fields: FormData) =>
-    importRoster(week, base64(new Uint8Array(await (fields.get('file') as File).arrayBuffer())));
+  const upload = async (fields: FormData) => {
+    const chosen = fields.get('file') as File;
+    if (chosen.size > FILE_BYTES_MAX) throw new Refusal(t('roster.importTooLarge'));
+    setImported(await change(importRoster(week, base64(new Uint8Array(await chosen.arrayBuffer())))));
+  };
   const group = useQuery(staffGroupsQuery).data?.staffGroups.find((it) => it.staffGroupId === week.staff_group_id);
   const fileTitle = [t('nav.schedule'), group?.name, week.week].filter(Boolean).join('-');
   const file = `/v1/staff-groups/${encodeURIComponent(week.staff_group_id)}/rosters/${week.week}/file`;
@@ -104,7 +115,7 @@ export function DraftActions({ week, roster, misses }: { week: Week; roster: Ros
             title={t('roster.import')}
             effect={t('roster.importEffect')}
             signed={false}
-            act={(_, fields) => change(upload(fields))}
+            act={(_, fields) => upload(fields)}
           >
             <label>
               {t('roster.file')}
@@ -142,7 +153,21 @@ export function DraftActions({ week, roster, misses }: { week: Week; roster: Ros
         </div>
       )}
       <Failed of={run} />
-      <div aria-live="polite">{planned && <PlannedTimes of={planned} />}</div>
+      <div aria-live="polite">
+        {planned && <PlannedTimes of={planned} />}
+        {imported && (
+          <p>
+            {t('roster.imported', {
+              shifts: imported.shiftCount,
+              agents: imported.agentCount,
+              days: imported.dates.length,
+            })}
+          </p>
+        )}
+        {imported && imported.otherAgentIds.length > 0 && (
+          <p className="missed">{t('roster.importedOthers', { names: list(imported.otherAgentIds.map(name)) })}</p>
+        )}
+      </div>
       {solver?.problem && (
         <p className="missed">
           <ServerText of={solver.problem} />

@@ -1,1 +1,0 @@
-export{t as DisputeThis}from"./DisputeThis-Cy5haX4-.js";

@@ -1,0 +1,1 @@
+export{n as TextEditor,i as TextPlayer}from"./TextPrompt-DpR4FA1g.js";
