@@ -67,6 +67,10 @@ fn csv(cells: &Range<Data>) -> String {
 pub fn field(cell: &Data, timed: bool) -> String {
     match cell {
         Data::DateTime(it) => date_time(it, timed),
+        Data::DurationIso(text) => match text.parse::<jiff::SignedDuration>() {
+            Ok(duration) if !duration.is_negative() => clock(duration.as_millis() as i64),
+            _ => text.clone(),
+        },
         Data::Float(number) => {
             let text = number.to_string();
             // A fourth decimal keeps 1.234 from looking like 1234.
@@ -79,16 +83,23 @@ pub fn field(cell: &Data, timed: bool) -> String {
 
 fn date_time(cell: &ExcelDateTime, timed: bool) -> String {
     if cell.is_duration() || cell.as_f64() < DURATION_DAYS_MAX {
-        let ms = (cell.as_f64() * 86_400_000.0).round() as i64;
-        return format!(
-            "{}:{:02}:{:02}.{:03}",
-            ms / 3_600_000,
-            ms / 60_000 % 60,
-            ms / 1_000 % 60,
-            ms % 1_000
-        );
+        return clock((cell.as_f64() * 86_400_000.0).round() as i64);
     }
     let (year, month, day, hour, minute, second, ms) = cell.to_ymd_hms_milli();
     let date = format!("{year}-{month:02}-{day:02}");
     if timed { format!("{date} {hour:02}:{minute:02}:{second:02}.{ms:03}") } else { date }
+}
+
+fn clock(ms: i64) -> String {
+    format!("{}:{:02}:{:02}.{:03}", ms / 3_600_000, ms / 60_000 % 60, ms / 1_000 % 60, ms % 1_000)
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_time_cell_of_ods_is_written_as_one_of_xlsx() {
+        assert_eq!(field(&Data::DurationIso("PT08H30M00S".to_owned()), false), "8:30:00.000");
+    }
 }

@@ -41,10 +41,22 @@ impl RosterFile {
             .or_else(|_| Text::sheets_of("", bytes, encoding(code_page(bytes))));
         let mut texts = texts.map_err(|fault| fault.reason)?;
         let mut room = ROW_COUNT_MAX;
-        for text in &texts {
+        let date_count =
+            |row: &[String]| grid::date_count(week, &row[..row.len().min(COLUMN_COUNT_MAX)], dates);
+        for (nth, text) in texts.iter().enumerate() {
             for separator in Text::SEPARATORS {
                 let heading = |(_, cells): SheetRow| cells.is_ok_and(|it| sheet::headings(&it).is_some());
                 if text.rows(separator).take(TITLE_ROW_COUNT_MAX).any(heading) {
+                    // The list would replace the whole week, although it may only add to the grid.
+                    let dated = |(_, cells): SheetRow| cells.is_ok_and(|it| date_count(&it) > 0);
+                    if let Some(grid) =
+                        texts[..nth].iter().find(|it| it.rows(',').take(TITLE_ROW_COUNT_MAX).any(dated))
+                    {
+                        return Err(format!(
+                            "the sheet {} is a grid and {} is a list: save one of them as a file",
+                            grid.name, text.name
+                        ));
+                    }
                     return rows(text, separator, &mut room).map(Self::List);
                 }
             }
@@ -53,9 +65,7 @@ impl RosterFile {
         if workbook::may_be_workbook(bytes) {
             let sheets = workbook::unmerged_sheets(bytes)?.into_iter();
             texts = sheets.map(|(name, text)| Text { name, text, has_siblings: true }).collect();
-        } else if let Some(found) = find_headings(&texts, |row| {
-            grid::date_count(week, &row[..row.len().min(COLUMN_COUNT_MAX)], dates)
-        }) {
+        } else if let Some(found) = find_headings(&texts, date_count) {
             separator = found.1;
         }
         let sheet = |text: &Text| {

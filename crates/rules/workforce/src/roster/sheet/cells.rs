@@ -36,14 +36,20 @@ pub(super) fn is_among(words: &str, word: &str) -> bool {
     words.split(' ').any(|it| it == word)
 }
 
-/// The dates that a text can mean, by order. One without a year has the year that is nearest to the week.
-pub(super) fn readings(week: &Week, text: &str, dates: DateReader) -> [Option<Date>; 3] {
+/// The readings of a date that has a year.
+pub(super) fn whole_date(text: &str, dates: DateReader) -> Option<[Option<Date>; 3]> {
     let numbers: Vec<&str> =
         text.split(|it: char| !it.is_ascii_digit()).filter(|it| !it.is_empty()).collect();
-    let found = |read: &[Option<Date>; 3]| read.iter().any(Option::is_some);
-    // Words that the reader does not know may stand around the three numbers, as in `23.03.2027 г.`.
-    let bare = numbers.get(..3).map(|it| dates(&it.join("-")));
-    Some(dates(text)).filter(found).or(bare).unwrap_or_else(|| {
+    // Words that the reader does not know may stand around the three numbers, as in `Di. 23.03.2027`.
+    let bare = || numbers.get(..3).map(|it| dates(&it.join("-")));
+    Some(dates(text.trim_end_matches(['г', '.', ' '])))
+        .filter(|it| it.iter().any(Option::is_some))
+        .or_else(bare)
+}
+
+/// The dates that a text can mean, by order. One without a year has the year that is nearest to the week.
+pub(super) fn readings(week: &Week, text: &str, dates: DateReader) -> [Option<Date>; 3] {
+    whole_date(text, dates).unwrap_or_else(|| {
         let years = [-1, 0, 1].map(|step| dates(&format!("{text} {}", week.monday.year() + step)));
         let nearest =
             |order: usize| years.iter().filter_map(|it| it[order]).min_by_key(|it| day_of(week, *it).abs());
@@ -98,7 +104,8 @@ pub(super) fn instant(week: &Week, day: i32, text: &str, earliest: Timestamp) ->
 }
 
 pub(super) fn is_off(text: &str) -> bool {
-    ["", "-", "–", "—", "off", "frei", "выходной", "вых", "в"].contains(&text.to_lowercase().as_str())
+    ["", "-", "–", "—", "off", "day off", "frei", "выходной", "вых", "в"]
+        .contains(&text.to_lowercase().as_str())
 }
 
 pub(super) fn quoted(text: &str) -> String {

@@ -8,8 +8,9 @@ use trunkline_model::facts::workforce::{PlannedActivity, PlannedKind, RequestSta
 use trunkline_model::vocabulary::{AgentId, Millis, Timestamp};
 
 use super::cells::{DateReader, is_off, quoted};
-use super::grid_dates::date_columns;
-use super::grid_headings::{GridHeadings, has_agent_heading, has_weekdays, is_subheading};
+use super::grid_dates::{DAY_NUMBER_COUNT_MIN, date_columns};
+use super::grid_headings::{GridHeadings, has_agent_heading, has_weekdays, is_numbering, is_subheading};
+use super::grid_titles::Titles;
 use super::shift_cell::{self, is_number, is_span};
 use super::{SheetReader, SheetRow, checked};
 use crate::roster::planner::SHIFT_COUNT_MAX;
@@ -44,7 +45,8 @@ pub fn date_count(week: &Week, row: &[String], dates: DateReader) -> usize {
     if row.iter().any(|it| it.contains([';', '\t'])) {
         return 0;
     }
-    date_columns(week, row, dates, &[], true).map_or(0, |it| it.map_or(2, |found| found.len()))
+    let titles = Titles { above: Vec::new(), sheet_name: "", earlier: Vec::new() };
+    date_columns(week, row, dates, &titles, true).map_or(0, |it| it.map_or(0, |found| found.len()).max(2))
 }
 
 /// Reads the days of a week from all sheets.
@@ -60,7 +62,15 @@ pub fn read(
     let mut members = planner.members(week);
     members.extend(planner.roster(week).shifts(true).iter().map(|it| &it.agent_id));
     let reader = SheetReader::new(planner, week, dates);
-    let mut grid = GridReader { reader, members, import: GridImport::default(), dated: false };
+    let mut grid = GridReader {
+        reader,
+        members,
+        import: GridImport::default(),
+        dated: false,
+        blanks: Vec::new(),
+        rostered: false,
+        free_days: BTreeSet::new(),
+    };
     let mut problems = Vec::new();
     for sheet in sheets {
         problems.extend(grid.read_sheet(sheet).into_iter().map(|(line, why)| match sheets.len() {
@@ -69,6 +79,9 @@ pub fn read(
         }));
     }
     checked(problems)?;
+    for key in grid.free_days {
+        grid.import.cells.entry(key).or_default();
+    }
     let problem = if !grid.dated {
         "no row has the headings agent, date, start and end, or the dates of a grid".to_owned()
     } else if grid.import.cells.is_empty() && !grid.import.other_agent_ids.is_empty() {
@@ -117,14 +130,27 @@ struct GridReader<'a> {
     import: GridImport,
     /// A row of dates was found.
     dated: bool,
+    /// The empty cells of the latest agents' rows that follow each other, and whether these rows have a shift. Without one
+    /// they are a signature or a table of something else, and their empty cells are no days off.
+    blanks: Vec<BlankCell>,
+    rostered: bool,
+    /// The days of empty rows. They are off unless another row has them.
+    free_days: BTreeSet<(AgentId, i32)>,
+}
+
+struct BlankCell {
+    line: usize,
+    key: (AgentId, i32),
+    /// Its row has other cells, so it contradicts a shift in another row.
+    binding: bool,
 }
 
 /// What the rows below the last headings are.
 enum Block {
     Undated,
     Dated(GridHeadings),
-    /// The headings are refused, so their rows have nothing to add.
-    Refused,
+    /// The headings are refused, or have no day of the week.
+    Skipped,
 }
 
 impl<'a> GridReader<'a> {
@@ -133,32 +159,48 @@ impl<'a> GridReader<'a> {
         let rows = Vec::from_iter(sheet.rows.iter().map(|it| it.1.as_deref().unwrap_or_default()));
         let (mut problems, mut block) = (Vec::new(), Block::Undated);
         // The rows since the last agent's are titles. A later team's block may have no month of its own.
-        let (mut next, mut first_title, mut earlier_titles) = (0, 0, Vec::new());
+        let (mut next, mut first_title, mut earlier) = (0, 0, None::<(&[String], Vec<&str>)>);
         while let Some(&row) = rows.get(next) {
             let (nth, (line, cells)) = (next, &sheet.rows[next]);
             next += 1;
+            if is_numbering(row) {
+                continue;
+            }
+            let has_agent = match &block {
+                Block::Dated(headings) => self.row_agent(headings, row).is_ok(),
+                _ => self.names_agent(row),
+            };
+            if !has_agent || sheet.rows[nth.saturating_sub(1)].0 + 1 != *line {
+                problems.extend(self.take_blanks());
+            }
             let mut report = |why: String| problems.push((*line, why));
             if let Err(why) = cells {
                 report(why.clone());
                 continue;
             }
-            let has_agent = match &block {
-                Block::Dated(headings) => self.row_agent(headings, row).is_ok(),
-                _ => row.iter().any(|it| !is_number(it.trim()) && self.reader.agent(it.trim()).is_ok()),
-            };
             if has_agent {
                 first_title = next;
             } else {
                 let above = &rows[first_title.max(nth.saturating_sub(TITLE_COUNT_MAX))..nth];
-                let titles = above.iter().copied().flatten().chain(row).map(String::as_str);
-                let titles = Vec::from_iter(titles.filter(|it| !it.is_empty()));
-                let titles = [titles, vec![sheet.name.as_str()], earlier_titles.clone()];
-                if let Some((found, heading_count)) = self.headings(&rows[nth..], above, &titles) {
+                let texts = above.iter().copied().flatten().chain(row).map(String::as_str);
+                let titles = Titles {
+                    above: texts.filter(|it| !it.is_empty()).collect(),
+                    sheet_name: &sheet.name,
+                    earlier: earlier
+                        .iter()
+                        .filter(|it| it.0.get(1..) == row.get(1..))
+                        .flat_map(|it| it.1.clone())
+                        .collect(),
+                };
+                // Within a block, a row with fewer dates is a note.
+                let date_count_min =
+                    if let Block::Dated(it) = &block { it.day_count().min(DAY_NUMBER_COUNT_MIN) } else { 0 };
+                if let Some((found, heading_count)) =
+                    self.headings(&rows[nth..], above, &titles, date_count_min)
+                {
                     (self.dated, next) = (true, nth + heading_count);
-                    if earlier_titles.is_empty() {
-                        [earlier_titles, ..] = titles;
-                    }
-                    block = found.map_err(report).map_or(Block::Refused, Block::Dated);
+                    earlier.get_or_insert((row, titles.above));
+                    block = found.map_err(report).ok().flatten().map_or(Block::Skipped, Block::Dated);
                     continue;
                 }
                 if has_weekdays(row) {
@@ -166,40 +208,51 @@ impl<'a> GridReader<'a> {
                 }
             }
             match &block {
-                Block::Dated(headings) => self.read_row(headings, row).into_iter().for_each(report),
+                Block::Dated(headings) => self.read_row(headings, *line, row).into_iter().for_each(report),
                 Block::Undated if has_agent && row.iter().filter(|it| is_span(it)).count() >= 2 => {
                     report(
-                        "the shifts stand under no dates, and weekdays alone do not tell the week".to_owned(),
+                        "the shifts stand under no row of dates: write one above them, as `22.03.2027`"
+                            .to_owned(),
                     );
-                    block = Block::Refused;
+                    block = Block::Skipped;
                 }
                 _ => {}
             }
         }
+        problems.extend(self.take_blanks());
+        problems.sort_by_key(|it| it.0);
         problems
     }
 
-    /// The headings if the first of `rows` has dates, and how many of `rows` they take.
+    fn names_agent(&self, row: &[String]) -> bool {
+        row.iter().any(|it| !is_number(it.trim()) && self.reader.agent(it.trim()).is_ok())
+    }
+
+    /// The headings if the first of `rows` has dates, and how many of `rows` they take. Those of another week are `Ok(None)`.
     fn headings(
         &self,
         rows: &[&[String]],
         above: &[&[String]],
-        titles: &[Vec<&str>],
-    ) -> Option<(Result<GridHeadings, String>, usize)> {
-        let SheetReader { week, dates, .. } = self.reader;
-        let found = match date_columns(week, rows[0], dates, titles, has_agent_heading(rows[0]))? {
-            Ok(found) => found,
-            Err(why) => return Some((Err(why), 1)),
+        titles: &Titles<'_>,
+        date_count_min: usize,
+    ) -> Option<(Result<Option<GridHeadings>, String>, usize)> {
+        let (SheetReader { week, dates, .. }, labelled) = (&self.reader, has_agent_heading(rows[0]));
+        if !labelled && rows[0].iter().filter(|it| it.contains(char::is_numeric)).count() < date_count_min {
+            return None;
+        }
+        let found = match date_columns(week, rows[0], *dates, titles, labelled)? {
+            Ok(found) if found.iter().any(|it| (0..7).contains(&it.day)) => found,
+            other => return Some((other.map(|_| None), 1)),
         };
-        let beside = |it: &&[String]| is_subheading(it, &found) || has_agent_heading(it);
-        let below = rows[1..].iter().copied().take(SUBHEADING_COUNT_MAX);
-        let mut own =
-            Vec::from_iter([rows[0]].into_iter().chain(below.take_while(|it| is_subheading(it, &found))));
-        let body = &rows[own.len()..];
-        let heading_count = own.len();
-        own.extend(above.iter().rev().copied().take(SUBHEADING_COUNT_MAX).take_while(beside));
-        let sample = &body[..body.len().min(SAMPLE_COUNT_MAX)];
-        Some((GridHeadings::new(week, &found, &own, sample), heading_count))
+        let subheading = |it: &&[String]| is_subheading(it, &found) && !self.names_agent(it);
+        let below = rows[1..].iter().copied().take(SUBHEADING_COUNT_MAX).take_while(subheading);
+        let mut own = Vec::from_iter([rows[0]].into_iter().chain(below));
+        let (heading_count, body) =
+            (own.len(), rows[own.len()..].iter().copied().filter(|it| !is_numbering(it)));
+        let above = above.iter().rev().copied().take(SUBHEADING_COUNT_MAX);
+        own.extend(above.take_while(|it| subheading(it) || has_agent_heading(it)));
+        let sample = Vec::from_iter(body.take(SAMPLE_COUNT_MAX));
+        Some((GridHeadings::new(week, &found, &own, heading_count, &sample).map(Some), heading_count))
     }
 
     /// A staff number decides between agents with one name, and must not contradict the name.
@@ -216,7 +269,7 @@ impl<'a> GridReader<'a> {
     }
 
     /// Returns the row's problems.
-    fn read_row(&mut self, headings: &GridHeadings, row: &[String]) -> Vec<String> {
+    fn read_row(&mut self, headings: &GridHeadings, line: usize, row: &[String]) -> Vec<String> {
         let (texts, name) = (headings.day_texts(row), headings.name(row));
         let words = texts.iter().map(|it| it.1.as_str()).filter(|it| !it.is_empty() && !is_number(it));
         let words = Vec::from_iter(words.filter(|it| *it != name));
@@ -234,24 +287,47 @@ impl<'a> GridReader<'a> {
         }
         // An agent's second row may have the hours of the first.
         if words.is_empty()
-            && texts.iter().all(|it| self.import.cells.contains_key(&(agent_id.clone(), it.0)))
+            && texts.iter().any(|it| self.import.cells.contains_key(&(agent_id.clone(), it.0)))
         {
             return Vec::new();
         }
         let undated =
             headings.undated_shift(row).map(|it| format!("the shift {} stands under no date", quoted(it)));
-        let mut problems = Vec::from_iter(undated);
+        let (mut problems, binding) = (Vec::from_iter(undated), !words.is_empty());
         for (day, text) in texts {
+            let key = (agent_id.clone(), day);
+            if text.is_empty() {
+                self.blanks.push(BlankCell { line, key, binding });
+                continue;
+            }
             let read = self.cell_shift(agent_id, day, &text);
-            let cell = self.import.cells.entry((agent_id.clone(), day)).or_default();
+            self.rostered |= matches!(read, Ok(Some(_)));
             let date = self.reader.week.date(day);
-            match read {
-                Ok(None) => {}
-                Ok(Some(shift)) if *cell.get_or_insert(shift.clone()) == shift => {}
-                Ok(Some(_)) => {
-                    problems.push(format!("{date}: {agent_id} has another shift in an earlier row"))
-                }
-                Err(why) => problems.push(format!("{date}: {why}")),
+            problems.extend(read.and_then(|it| self.put(key, it)).err().map(|why| format!("{date}: {why}")));
+        }
+        problems
+    }
+
+    fn put(&mut self, key: (AgentId, i32), shift: Option<Shift>) -> Result<(), String> {
+        match self.import.cells.get(&key) {
+            Some(other) if *other != shift => Err(format!("another row gives {} a different day", key.0)),
+            _ => {
+                self.import.cells.insert(key, shift);
+                Ok(())
+            }
+        }
+    }
+
+    /// Ends a run of agents' rows, and returns the problems of its empty cells.
+    fn take_blanks(&mut self) -> Vec<(usize, String)> {
+        let (blanks, rostered) = (std::mem::take(&mut self.blanks), std::mem::take(&mut self.rostered));
+        let mut problems = Vec::new();
+        for BlankCell { line, key, binding } in blanks.into_iter().filter(|_| rostered) {
+            let date = self.reader.week.date(key.1);
+            if binding {
+                problems.extend(self.put(key, None).err().map(|why| (line, format!("{date}: {why}"))));
+            } else {
+                self.free_days.insert(key);
             }
         }
         problems
@@ -260,9 +336,13 @@ impl<'a> GridReader<'a> {
     /// Any word stands for approved leave, because each firm has its own codes for that.
     fn cell_shift(&self, agent_id: &AgentId, day: i32, text: &str) -> Result<Option<Shift>, String> {
         let SheetReader { planner, week, .. } = self.reader;
-        let (midnight, wordy) = (week.midnight(day), !text.contains(char::is_numeric));
+        let (midnight, wordy) = (
+            week.midnight(day),
+            text.starts_with(char::is_alphabetic) && !text.contains(['-', ':'])
+                || !text.contains(char::is_numeric),
+        );
         let leave = || planner.leave(agent_id, RequestStatus::Approved, midnight, week.midnight(day + 1));
-        if is_off(text) || (wordy && !leave().is_empty()) {
+        if is_off(text) || (wordy && !is_span(text) && !leave().is_empty()) {
             return Ok(None);
         }
         let spans = shift_cell::spans(text)?.ok_or_else(|| match wordy {
@@ -279,10 +359,11 @@ impl<'a> GridReader<'a> {
             let found = (day..day + 3).map(|day| week.at(day, minute)).find(|it| earliest <= *it);
             times.push(found.unwrap_or(earliest));
         }
-        let (from, to) = (times[0], times[times.len() - 1]);
+        let [from, .., to] = times[..] else { return Ok(None) };
         let gaps = times[1..].as_chunks::<2>().0.iter().filter(|[from, to]| from < to);
         let activities =
             gaps.map(|&[from, to]| PlannedActivity { from, to, kind: PlannedKind::Gap }).collect();
-        self.reader.completed(Shift { agent_id: agent_id.clone(), from, to, activities, pinned: false })
+        let shift = Shift { agent_id: agent_id.clone(), from, to, activities, pinned: false };
+        self.reader.completed(shift).map_err(|why| format!("{}: {why}", quoted(text)))
     }
 }

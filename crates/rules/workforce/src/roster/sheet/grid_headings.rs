@@ -19,15 +19,17 @@ enum Heading {
     End,
     Shift,
     Hours,
+    /// Breaks, which the work rules place, and what was really worked.
+    Skipped,
 }
 
 /// In lower case, and without blanks and punctuation. The reader of tables turns `№` into `No`.
-const HEADINGS: [(Heading, &str); 8] = [
+const HEADINGS: [(Heading, &str); 9] = [
     (
         Heading::Name,
         "agent agents agentname name names fullname employee employees employeename staff staffname mitarbeiter \
          mitarbeiterin mitarbeitende оператор операторы сотрудник сотрудники работник фио фиосотрудника фиооператора \
-         фамилияимяотчество фамилияио фамилияимя",
+         фамилияимяотчество фамилияио фамилияимя namevorname nachnamevorname lastnamefirstname",
     ),
     (
         Heading::NamePart,
@@ -41,9 +43,13 @@ const HEADINGS: [(Heading, &str); 8] = [
     (Heading::Id, "id agentid employeeid"),
     (Heading::Start, "start starttime from in begin von beginn anfang начало с"),
     (Heading::End, "end endtime to until out finish bis ende конец окончание до по"),
-    (Heading::Shift, "shift time times schicht zeit dienst смена время"),
-    (Heading::Hours, "hours hrs h stunden std часы часов ч"),
+    (Heading::Shift, "shift time times planned plan soll schicht zeit dienst смена время план"),
+    (Heading::Hours, "hours hrs h duration stunden std dauer часы часов ч"),
+    (Heading::Skipped, "break breaks lunch actual pause ist перерыв обед факт"),
 ];
+
+/// The first letters of the weekdays in English, German and Russian.
+const INITIALS: [&str; 7] = ["mп", "tdв", "wmс", "tdч", "fп", "sс", "sв"];
 
 fn heading(text: &str) -> Option<Heading> {
     let word: String = text.to_lowercase().chars().filter(|it| it.is_alphabetic()).collect();
@@ -70,20 +76,83 @@ pub(super) fn has_weekdays(row: &[String]) -> bool {
     BTreeSet::from_iter(alone.filter_map(|it| it.0)).len() >= 2
 }
 
-/// Whether a row beside the dates has only further headings for their columns.
+/// Whether a row without an agent, beside the dates, has further headings for their columns.
 pub(super) fn is_subheading(row: &[String], dates: &[DateColumn]) -> bool {
     let texts = Vec::from_iter(dates.iter().map(|it| cell(row, it.column)).filter(|it| !it.is_empty()));
     let known = |it: &&str| heading(it).is_some() || cells::split_weekday(it).1.is_empty();
-    if texts.is_empty() { has_agent_heading(row) } else { texts.iter().all(known) }
+    // A text over all days is a title, and one beside a name is an unknown agent's shift.
+    let unnamed = has_agent_heading(row) || (0..dates[0].column).all(|it| cell(row, it).is_empty());
+    let words = || {
+        let all = Vec::from_iter(row.iter().skip(dates[0].column).filter(|it| !it.is_empty()));
+        unnamed && all.iter().any(|it| *it != all[0]) && all.iter().all(|it| !it.contains(char::is_numeric))
+    };
+    if texts.is_empty() { has_agent_heading(row) } else { texts.iter().all(known) || words() }
+}
+
+/// Whether a row only numbers the columns, as Russian forms do below their headings.
+pub(super) fn is_numbering(row: &[String]) -> bool {
+    let numbers = Vec::from_iter(row.iter().filter(|it| !it.is_empty()));
+    numbers.len() >= 3
+        && cell(row, 0) == "1"
+        && numbers.into_iter().zip(1..).all(|(it, nth)| it.parse() == Ok(nth))
 }
 
 /// A day of the week that a grid has.
 struct DayColumns {
     day: i32,
-    /// Without those of hours.
-    columns: Vec<usize>,
-    /// They are headed as a start and an end.
-    paired: bool,
+    /// Each with its own heading: `Shift` without one, and `None` for an unknown one.
+    columns: Vec<(usize, Option<Heading>)>,
+}
+
+impl DayColumns {
+    /// A start and an end in two columns become one text. Cells that are no shift together are joined by `|`, which no shift has.
+    fn text(&self, row: &[String]) -> String {
+        let filled = self.columns.iter().map(|(column, kind)| (clock_text(cell(row, *column)), *kind));
+        let (hours, mut cells): (Vec<_>, Vec<_>) = filled
+            .filter(|(text, kind)| !text.is_empty() && *kind != Some(Heading::Skipped))
+            .partition(|it| it.1 == Some(Heading::Hours));
+        // A merged cell has its text in each column.
+        cells.dedup_by(|next, first| next.0 == first.0 && !is_number(&first.0));
+        let texts = Vec::from_iter(cells.iter().map(|it| it.0.as_str()));
+        let (pairs, odd) = cells.as_chunks::<2>();
+        let paired = |[(start, one), (end, other)]: &[(String, Option<Heading>); 2]| {
+            // `8.25` may be a decimal number of hours.
+            let time = |it: &str| !is_span(it) && ![".25", ".50"].iter().any(|end| it.ends_with(end));
+            let clocks = pairs.len() == 1 && start.contains(':') && end.contains(':');
+            let headed = match (one, other) {
+                (Some(Heading::Start), Some(Heading::End)) => true,
+                (Some(Heading::Shift), Some(Heading::Shift)) => clocks,
+                _ => false,
+            };
+            headed && time(start) && time(end)
+        };
+        match texts[..] {
+            // Hours without times are no day off.
+            [] => hours
+                .into_iter()
+                .map(|it| it.0)
+                .find(|it| it.contains(|it| ('1'..='9').contains(&it)))
+                .unwrap_or_default(),
+            [first, ..] if texts.iter().all(|it| cells::is_off(it)) => first.to_owned(),
+            _ if cells.iter().any(|it| it.1.is_none()) && self.columns.len() > 1 => {
+                format!("{} |", texts.join(" | "))
+            }
+            _ if odd.is_empty() && pairs.iter().all(paired) => {
+                Vec::from_iter(pairs.iter().map(|[start, end]| format!("{}-{}", start.0, end.0))).join(", ")
+            }
+            [first, hours] if is_number(hours) && !is_number(first) => first.to_owned(),
+            _ if texts.iter().all(|it| is_span(it)) => texts.join(", "),
+            _ => texts.join(" | "),
+        }
+    }
+}
+
+/// A workbook's time cell as people write it: `9:00:00.000` becomes `09:00`.
+fn clock_text(text: &str) -> String {
+    match text.strip_suffix(":00.000") {
+        Some(time) => format!("{time:0>5}"),
+        None => text.to_owned(),
+    }
 }
 
 pub(super) struct GridHeadings {
@@ -97,34 +166,48 @@ pub(super) struct GridHeadings {
 }
 
 impl GridHeadings {
-    /// `rows` are the row of dates, and then those beside it. `body` are the rows below them.
+    /// `rows` are the row of dates and those below it, `own_count` in all, and then those above it. `body` are the next rows.
     pub fn new(
         week: &Week,
         dates: &[DateColumn],
         rows: &[&[String]],
+        own_count: usize,
         body: &[&[String]],
     ) -> Result<Self, String> {
         let texts = |column: usize| rows.iter().map(move |row| cell(row, column)).filter(|it| !it.is_empty());
         let headed = |column: usize, kind: Heading| texts(column).any(|it| heading(it) == Some(kind));
         let mut starts = dates.to_vec();
         starts.dedup_by_key(|it| it.day);
-        let (mut days, mut dated, mut last_width) = (Vec::new(), BTreeSet::new(), 1);
-        for (nth, &DateColumn { column: first, day }) in starts.iter().enumerate() {
-            let next = starts.get(nth + 1).map_or(first + last_width, |it| it.column);
+        // All days have as many columns. A further one lacks its date, or has that of the day before by mistake.
+        let day_width = starts.array_windows().map(|[one, next]| next.column - one.column).min().unwrap_or(1);
+        let (mut days, mut dated) = (Vec::new(), BTreeSet::new());
+        for &DateColumn { column: first, day } in &starts {
             // Another heading, such as that of a week's sum, ends the day.
             let own = |it: &usize| ["", cell(rows[0], first)].contains(&cell(rows[0], *it));
-            let columns = Vec::from_iter((first..next).take_while(own));
-            last_width = columns.len();
-            dated.extend(columns.iter().copied());
+            let columns = (first..first + day_width).take_while(own);
+            dated.extend(columns.clone());
             if !(0..7).contains(&day) {
                 continue;
             }
-            if let Some(text) = texts(first).find(|it| weekday(it).is_some_and(|named| named != day)) {
+            let initial =
+                |it: &str| it.chars().count() == 1 && heading(it).is_none() && !it.contains(char::is_numeric);
+            let wrong = |it: &&str| {
+                weekday(it).is_some_and(|named| named != day)
+                    || (initial(it) && !INITIALS[day as usize].contains(&it.to_lowercase()))
+            };
+            if let Some(text) = texts(first).find(wrong) {
                 return Err(format!("{} is not the weekday of {}", quoted(text), week.date(day)));
             }
-            let columns = Vec::from_iter(columns.into_iter().filter(|it| !headed(*it, Heading::Hours)));
-            let paired = matches!(columns[..], [start, end, ..] if headed(start, Heading::Start) && headed(end, Heading::End));
-            days.push(DayColumns { day, columns, paired });
+            let kind = |column: usize| {
+                // An unknown word above the dates is a month or a title.
+                let own = rows.iter().enumerate().skip(1).map(|(nth, row)| (nth, cell(row, column)));
+                let own = own.filter(|(nth, it)| *nth < own_count || heading(it).is_some()).map(|it| it.1);
+                let mut own = own.filter(|it| {
+                    !it.is_empty() && !initial(it) && weekday(it).is_none() && *it != cell(rows[0], first)
+                });
+                own.next().map_or(Some(Heading::Shift), heading)
+            };
+            days.push(DayColumns { day, columns: columns.map(|it| (it, kind(it))).collect() });
         }
 
         let (first, last) = (dates[0].column, dates[dates.len() - 1].column);
@@ -140,7 +223,6 @@ impl GridHeadings {
                 let (id, filled) = (with(Heading::Id), Vec::from_iter((0..first).filter(filled)));
                 match (&id[..], &filled[..]) {
                     ([only, ..], _) | (_, [only]) => vec![*only],
-                    _ if days.is_empty() => Vec::new(),
                     _ => {
                         return Err("no column before the dates has the heading agent, name or staff number"
                             .to_owned());
@@ -148,7 +230,7 @@ impl GridHeadings {
                 }
             }
         };
-        let width = rows.iter().map(|it| it.len()).max().unwrap_or(0).max(last + last_width);
+        let width = rows.iter().map(|it| it.len()).max().unwrap_or(0).max(last + day_width);
         let explained = |column: usize| {
             let mistyped = |it: &str| it.contains(char::is_numeric) || weekday(it).is_some();
             (names.contains(&column) || staff_number == Some(column))
@@ -171,31 +253,18 @@ impl GridHeadings {
         self.staff_number.map_or("", |it| cell(row, it))
     }
 
-    /// A shift in a column without a date, if the grid has a day of the week.
+    /// A shift in a column without a date.
     pub fn undated_shift<'a>(&self, row: &'a [String]) -> Option<&'a str> {
         let columns = self.undated.iter().copied().chain(self.width..row.len());
-        columns.map(|it| cell(row, it)).find(|it| is_span(it) && !self.days.is_empty())
+        columns.map(|it| cell(row, it)).find(|it| is_span(it))
     }
 
-    /// The text of each day of the week. A start and an end in two columns become one text.
+    /// The text of each day of the week.
     pub fn day_texts(&self, row: &[String]) -> Vec<(i32, String)> {
-        let text = |it: &DayColumns| {
-            let mut texts =
-                Vec::from_iter(it.columns.iter().map(|it| cell(row, *it)).filter(|it| !it.is_empty()));
-            // A merged cell has its text in each column.
-            texts.dedup();
-            let clock = |text: &str| text.contains(':') && !is_span(text);
-            match texts[..] {
-                [start, end] if !is_span(start) && (it.paired || (clock(start) && clock(end))) => {
-                    format!("{start}-{end}")
-                }
-                [first, hours] if is_number(hours) && !is_number(first) => first.to_owned(),
-                _ if texts.iter().all(|it| is_span(it)) => texts.join(", "),
-                [first, second] if cells::is_off(first) && cells::is_off(second) => first.to_owned(),
-                // No shift has this sign, so the text is refused.
-                _ => texts.join(" | "),
-            }
-        };
-        self.days.iter().map(|it| (it.day, text(it))).collect()
+        self.days.iter().map(|it| (it.day, it.text(row))).collect()
+    }
+
+    pub fn day_count(&self) -> usize {
+        self.days.len()
     }
 }

@@ -4,6 +4,7 @@ mod cells;
 pub mod grid;
 mod grid_dates;
 mod grid_headings;
+mod grid_titles;
 mod shift_cell;
 
 use std::collections::BTreeMap;
@@ -170,7 +171,9 @@ fn agents_by_key<'a>(planner: &Planner<'a>, week: &Week) -> BTreeMap<String, Vec
 
 /// The words of a name in alphabetical order, so that `Weber, Ben` is `Ben Weber`.
 fn name_key(name: &str) -> String {
-    let name = search_key(name);
+    let name = search_key(name).replace('’', "'");
+    // A spreadsheet drops the leading zeros of a staff number.
+    let name = name.parse::<u64>().map_or(name, |it| it.to_string());
     let mut words =
         Vec::from_iter(name.split(|it: char| it.is_whitespace() || it == ',').filter(|it| !it.is_empty()));
     words.sort_unstable();

@@ -72,14 +72,14 @@ pub(super) fn is_span(text: &str) -> bool {
     !is_number(text) && times(text).is_some_and(|it| it.len() >= 2)
 }
 
-/// A count or a sum of hours: `5`, `37,5`, `-2`, `40:00`, `80 %`.
+/// A count or a sum of hours: `5`, `37,5`, `-2`, `40:00`, `80 %`, `3/4`.
 pub(super) fn is_number(text: &str) -> bool {
     let digits = text.trim_start_matches(['-', '+']).trim_end_matches(['%', 'h', 'ч', ' ']);
     digits.starts_with(|it: char| it.is_ascii_digit())
-        && digits.chars().all(|it| it.is_ascii_digit() || ".,:".contains(it))
+        && digits.chars().all(|it| it.is_ascii_digit() || ".,:/".contains(it))
 }
 
-/// The parts of a shift, of which a split shift has several. `None` when the text is no shift.
+/// The parts of a shift, of which a split shift has several and a day off none. `None` when the text is no shift.
 ///
 /// # Errors
 /// When the times can be those of a clock with 12 hours, and would then be others.
@@ -99,10 +99,17 @@ pub(super) fn spans(text: &str) -> Result<Option<Vec<ClockSpan>>, String> {
             (false, false) => false,
         }
     };
+    // A form has this for a day without a shift.
+    if matches!(pairs, [[start, end]] if start.minute == 0 && end.minute == 0) {
+        return Ok(Some(Vec::new()));
+    }
     // A whole day, as `08:00-08:00`, is no such case.
     let whole_day = |[start, end]: &[WrittenTime; 2]| start.minute == end.minute && start.padded;
     if pairs.iter().any(|it| in_doubt(it) && !whole_day(it)) {
-        return Err(format!("{} can be read in two ways: write it as 09:00-17:00 or 9am-5pm", quoted(text)));
+        return Err(format!(
+            "{} can be read in two ways: write each time of 24 hours with four digits, as in 04:00-17:00",
+            quoted(text)
+        ));
     }
     Ok(Some(pairs.iter().map(|[start, end]| (start.minute, end.minute)).collect()))
 }

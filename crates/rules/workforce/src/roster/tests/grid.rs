@@ -44,12 +44,26 @@ fn a_grid_replaces_only_its_cells_and_keeps_a_shift_whose_times_stay() {
 }
 
 #[test]
+fn an_empty_row_is_a_week_off_only_among_rows_with_shifts() {
+    for (rows, left) in [("anna;8-12|ben", 0), ("ben|anna;8-12", 0), ("anna;8-12|Approved by|ben", 1)] {
+        let mut centre = Centre::new(germany());
+        let week = centre.week();
+        let shifts = centre.shifts(&week, "ben,22,09:00,13:00").unwrap();
+        centre.draft(&week, shifts);
+
+        import(&mut centre, &week, rows).unwrap();
+
+        assert_eq!(centre.texts(&week, "ben", true).len(), left, "{rows}");
+    }
+}
+
+#[test]
 fn any_word_stands_for_approved_leave() {
     let mut centre = Centre::new(germany());
     let week = centre.week();
     centre.record_absence("anna", [23, 23]);
 
-    import(&mut centre, &week, "anna;8-12;ОТ").unwrap();
+    import(&mut centre, &week, "anna;8-12;Urlaub (8h)").unwrap();
 
     assert_eq!(centre.texts(&week, "anna", true), ["08:00-12:00"]);
     let refused = import(&mut centre, &week, "anna;8-12;ОТ;ОТ").unwrap_err().to_string();

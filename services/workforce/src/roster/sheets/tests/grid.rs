@@ -30,6 +30,11 @@ fn the_days_have_dates_in_every_spelling() {
         "График на март 2027 г.|ФИО;1;2|;пн;вт",
         "Dienstplan 03.2027|Name;Mo 1;Di 2",
         "2027-03-01|Name;1st;2nd",
+        "Name;1 марта 2027 г.;2 марта 2027 г.",
+        "Name;01.03.2027;02.03.2027|;M;T",
+        "Март 2027|Утверждено 25 февраля 2027|ФИО;1;2|1;2;3",
+        "Rota March 2027 (updated 20 Feb)|Shifts may change|Name;1;2",
+        "01.03.2027 - 31.03.2027|Name;1;2",
     ] {
         assert_eq!(read(&format!("{headings}|Anna;8-12;13-17")).as_deref(), Ok(TWO_SHIFTS), "{headings}");
     }
@@ -43,13 +48,16 @@ fn only_the_days_of_the_week_are_read() {
     };
     for rows in [
         &month("February / March 2027", 22),
+        &month("March 2027", 22),
+        "March 2027|Team A;1;2;3;4;5|Jörg;off|Team B;1;2;3;4;5|Anna;8-12;13-17",
+        "Dienstplan 2026|Name;01.03.;02.03.|Anna;9-13;9-13|Dienstplan 2027|Name;01.03.;02.03.|Anna;8-12;13-17",
         "Name;28.02.2027;01.03.2027;02.03.2027;Total|Anna;F;8-12;13-17;8|Left Us;8-16;;;8",
         "Name;22.02.;23.02.|Anna;9-13;9-13|Name;01.03.;02.03.|Anna;8-12;13-17|Name;08.03.;09.03.|Anna;9-13;9-13",
         "February 2027|Name;1;2|Anna;9-13;9-13|March 2027|Name;1;2|Anna;8-12;13-17",
     ] {
         assert_eq!(read(rows).as_deref(), Ok(TWO_SHIFTS), "{rows}");
     }
-    assert_refused(&month("March 2027", 22), "line 2: the days are only numbers");
+    assert_refused(&month("Printed 15 March 2027", 22), "line 2: the days are only numbers");
 }
 
 #[test]
@@ -98,9 +106,21 @@ fn a_day_has_several_columns() {
         "Name;01.03.2027;;02.03.2027;|;von;bis;von;bis|Anna;8;12;13;17",
         "Name;01.03.2027;01.03.2027;02.03.2027;02.03.2027|Anna;8:00 AM;12:00 PM;1:00 PM;5:00 PM",
         "Name;01.03.2027;;02.03.2027;;Sum|Anna;8-12;4;13-17;4;8",
+        "Name;01.03.2027;;;02.03.2027;;|;Beginn;Ende;Pause;Beginn;Ende;Pause|Anna;8:00;12:00;0:15;13:00;17:00|Jörg;00:00;00:00",
         "Name;01.03.2027;;;02.03.2027;;|;Start;End;Hours;Start;End;Hours|Anna;8:00;12:00;4:00;13:00;17:00;4:00",
     ] {
         assert_eq!(read(rows).as_deref(), Ok(TWO_SHIFTS), "{rows}");
+    }
+    for (headings, row) in [
+        ("Beginn;Dauer", "06:00;08:00"),
+        ("Shift;On call", "8-12;18-22"),
+        ("Shift;Hours", ";8"),
+        ("From;To", "8.25;16.25"),
+    ] {
+        assert_refused(
+            &format!("Name;01.03.2027;;02.03.2027|;{headings};{headings}|Anna;{row};13-17"),
+            "2027-03-01: `",
+        );
     }
     for row in ["08:00;12:00;0:30", "6;8;", "08:00;;", "8-12;training;"] {
         assert_refused(&format!("Name;01.03.2027;;;02.03.2027|Anna;{row};13-17"), "is not a shift");
@@ -135,7 +155,8 @@ fn titles_and_sums_are_skipped_and_anything_like_a_shift_is_not() {
         "Team A|Anna;8-12;13-17|Total;1;1;0",
         "Hours;7.5;8.5;9.5|Agents;1;2;3|;Team A|Anna;8-12;13-17",
         "Anna;8-12;13-17|Anna;4;4|;4:00;4:00",
-        "Anna;8-12|Anna;;13-17",
+        "Jörg|Next review;05.04.2027;06.04.2027|Anna;8-12;13-17",
+        "Anna;;|Jörg|Team B|Anna;8-12;13-17|Ist/Soll;3/4;3/5",
     ] {
         assert_eq!(read(&with(rows)).as_deref(), Ok(TWO_SHIFTS), "{rows}");
     }
@@ -143,10 +164,12 @@ fn titles_and_sums_are_skipped_and_anything_like_a_shift_is_not() {
         ("Anna;8-12|Zoe;8-12;9-12", "line 3: `Zoe` is not an agent's"),
         ("Anna;8-12|Zoe;F;F", "line 3: `Zoe` is not an agent's"),
         ("Anna;8-12|;16-20", "line 3: the row names no agent"),
-        ("Anna;8-12|Anna;16-20", "agt_anna has another shift in an earlier row"),
+        ("Anna;8-12|Anna;16-20", "line 3: 2027-03-01: another row gives agt_anna a different day"),
+        ("Anna;8-12|Anna;frei", "another row gives agt_anna a different day"),
+        ("Anna;8-12|Week 10|Anna;8-12;13-17", "2027-03-02: another row gives agt_anna a different day"),
         ("Anna;8-12;;;13-17", "the shift `13-17` stands under no date"),
         ("Anna;2027-12-08;2027-12-09|Jörg;8-12", "`2027-12-08` is not a shift"),
-        ("Anna;8-12|Name;Mon;Tue|Jörg;8-12;8-12", "line 4: the shifts stand under no dates"),
+        ("Anna;8-12|Name;Mon;Tue|Jörg;8-12;8-12", "line 4: the shifts stand under no row of dates"),
         ("Anna;off", "the file has no shifts"),
     ] {
         assert_refused(&with(rows), says);
@@ -156,14 +179,19 @@ fn titles_and_sums_are_skipped_and_anything_like_a_shift_is_not() {
 #[test]
 fn doubtful_dates_are_refused() {
     for (headings, says) in [
-        ("Name;Mon;Tue;Wed", "weekdays alone"),
+        ("Name;Mon;Tue;Wed", "under no row of dates"),
         ("Name;1;2;3", "the days are only numbers"),
         ("March 2027|April 2027|Name;1;2;3", "the days are only numbers"),
         ("KW 03/2027|Name;1;2;3", "the days are only numbers"),
         ("March 2026|Name;1;2;3", "no agent's day from 2027-03-01 to 2027-03-07"),
+        ("Mar-26|Name;1;2;3", "no agent's day from 2027-03-01 to 2027-03-07"),
+        ("March 2027|Name;1;2|Jörg;8-12|Name;1;2;3", "line 4: the days are only numbers"),
         ("Name;Sun 1 Mar;Mon 2 Mar;Tue 3 Mar", "`Sun 1 Mar` is not the weekday of 2027-03-01"),
         ("March|Name;1;2;3|;So;Mo;Di", "`So` is not the weekday of 2027-03-01"),
         ("Name;01.03.2027;02.03.2027;03.04.2027", "the date `03.04.2027` does not follow `02.03.2027`"),
+        ("Name;01.03.2027;02.03.2027;03.03.2027|;S;M;T", "`S` is not the weekday of 2027-03-01"),
+        ("Name;01.03.;;03.03.;04.03.", "`13-17` stands under no date"),
+        ("Name;01.03.;02.03.;02.03.;04.03.", "`9-13` stands under no date"),
         ("Name;01.33.2027;02.03.2027;03.03.2027", "`8-12` stands under no date"),
         ("Name;01.03.2027;02.03.2027;Wednesday", "`9-13` stands under no date"),
     ] {
@@ -214,11 +242,15 @@ fn a_workbook_is_read_with_all_sheets_and_merged_cells() {
             sheet.write_with_format(2, column, ExcelDateTime::from_hms(hour, 0, 0).unwrap(), &time).unwrap();
         }
         sheet.merge_range(2, 3, 2, 4, "off", &plain).unwrap();
+        if last.is_empty() {
+            book.add_worksheet().write_row(0, 0, ["Agent", "Date", "Start", "End"]).unwrap();
+        }
         import(&book.save_to_buffer().unwrap())
     };
     assert_eq!(
         book("Jörg").as_deref(),
         Ok("anna Mon 08:00-12:00, anna Tue 08:00-12:00, ben Sat 02:00-10:00")
     );
+    assert!(book("").unwrap_err().contains("[February] is a grid and [Sheet5] is a list"));
     assert!(book("Zoe").unwrap_err().contains("sheet `Team B`, line 3: `Zoe` is not"));
 }
