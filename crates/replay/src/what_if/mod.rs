@@ -16,7 +16,7 @@ use trunkline_model::vocabulary::{
     SkillId, SkillLevel, Timestamp, Treatment,
 };
 
-pub use self::money::{CompanyMoney, PriceList, PricingError};
+pub use self::money::{CompanyMoney, PriceList};
 use crate::day::{self, Call, Day, End, Shift};
 use crate::random::{exponential, uniform};
 

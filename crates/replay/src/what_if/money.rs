@@ -6,9 +6,10 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use trunkline_billing_rules::{
-    Billable, LineKind, Month, Pay, RatingError, TermResult, Usage, UsageKind, bill,
+    Billable, LineKind, Month, Pay, PricingError, RatingError, TermResult, Usage, UsageKind, bill,
+    common_currency, without_monthly_terms,
 };
-use trunkline_model::facts::{Activity, Calendar, Company, Contract, Tariff, WorkSpan};
+use trunkline_model::facts::{Activity, Calendar, Company, Contract, WorkSpan};
 use trunkline_model::vocabulary::{
     CalendarId, Channel, CompanyId, Currency, Millis, ServiceLevel, TermMetric, Timestamp,
 };
@@ -36,16 +37,6 @@ pub struct CompanyMoney {
     pub cost_micros: i64,
 }
 
-#[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
-pub enum PricingError {
-    #[error("the operator's document does not say what agents are paid: see `operator.pay`")]
-    NoPay,
-    #[error("the contracts and pay rules are in both {0} and {1}")]
-    Currencies(Currency, Currency),
-    #[error(transparent)]
-    Rating(#[from] RatingError),
-}
-
 impl PriceList {
     /// The currency, and the money of each of the floor's companies.
     ///
@@ -57,13 +48,7 @@ impl PriceList {
         agents: &[RosteredAgent],
         run: &Run,
     ) -> Result<(Currency, Vec<CompanyMoney>), PricingError> {
-        let rules = &floor.operator.pay_rules;
-        let currency = rules.first().ok_or(PricingError::NoPay)?.price.currency;
-        let mut all =
-            rules.iter().map(|it| it.price.currency).chain(self.contracts.iter().map(|it| it.currency));
-        if let Some(other) = all.find(|it| *it != currency) {
-            return Err(PricingError::Currencies(currency, other));
-        }
+        let currency = common_currency(&floor.operator.pay_rules, &self.contracts)?;
         let mut money: Vec<CompanyMoney> = self
             .costs(floor, agents, run)?
             .into_iter()
@@ -86,11 +71,7 @@ impl PriceList {
         (usage, kept): (&[Usage], &[TermResult]),
         money: &mut CompanyMoney,
     ) -> Result<(), RatingError> {
-        let mut tariff = Tariff { fees: Vec::new(), minimum: None, ..contract.as_tariff() };
-        for price in &mut tariff.prices {
-            (price.free_ms, price.free_count) = (Millis::ZERO, 0);
-            price.bands.iter_mut().for_each(|it| it.flat.micros = 0);
-        }
+        let tariff = without_monthly_terms(contract.as_tariff());
         let zone = if tariff.time_zone.is_empty() { time_zone } else { tariff.time_zone.as_str() };
         let instants = || usage.iter().flat_map(|it| &it.spans).flat_map(|it| [it.from, it.to]);
         let ends = instants().min().into_iter().chain(instants().max());
@@ -120,7 +101,7 @@ impl PriceList {
         Ok(())
     }
 
-    /// The company's answered contacts, and the shifts of its dedicated agents.
+    /// The company's answered contacts, the calls that its own centre took, and the shifts of its dedicated agents.
     fn usage(
         &self,
         floor: &Floor,
@@ -144,6 +125,13 @@ impl PriceList {
         };
         for (call, end) in run.calls.iter().zip(&run.ends) {
             let queue = &floor.queues[call.queue];
+            // Only the client's centre takes a call before it has waited.
+            let handed_over = *end == End::FlowedOut { waited: Millis::ZERO }
+                && queue.client_centre.as_ref().is_some_and(|it| it.number.is_some());
+            if handed_over && queue.company_id == *company_id {
+                let spans = vec![WorkSpan::new(Activity::Overflow, call.at, call.at + call.talk)];
+                add(UsageKind::Contact { served: false }, Some(queue.queue_id.clone()), spans);
+            }
             let (End::Answered { waited, .. }, true) = (end, queue.company_id == *company_id) else {
                 continue;
             };

@@ -1,8 +1,10 @@
 //! Two companies with a queue each, for eight hours.
 
-use trunkline_model::facts::{Combined, Contract, Credit, Measure, PaidTime, PayRule, Price, Tariff};
+use trunkline_model::facts::{
+    ClientCentre, Combined, Contract, Credit, Measure, OverflowDirection, PaidTime, PayRule, Price, Tariff,
+};
 use trunkline_model::samples::{self, euros, id};
-use trunkline_model::vocabulary::{Destination, Step, Term, TermMetric, TermPeriod};
+use trunkline_model::vocabulary::{Destination, PhoneNumber, Step, Term, TermMetric, TermPeriod};
 
 use super::*;
 
@@ -116,4 +118,32 @@ fn a_run_is_priced_by_contract_credits_and_pay() {
         (revenue, revenue / 10, 0)
     );
     assert_eq!(money[0].cost_micros + money[1].cost_micros, 4 * 8 * 15_000_000);
+}
+
+#[test]
+fn calls_that_the_clients_centre_takes_have_their_own_price() {
+    let (mut floor, team) = (floor(), agents(&[&NAMES[..]; 12]));
+    floor.queues[0].client_centre = Some(Box::new(ClientCentre {
+        direction: OverflowDirection::ToClient,
+        number: Some(PhoneNumber::parse("+493023125900").unwrap()),
+        trunk_id: None,
+        ring_ms: Millis(20_000),
+        share_basis_points: 2_500,
+        expected_wait_ms_max: Millis::ZERO,
+        first_date: String::new(),
+        last_date: String::new(),
+    }));
+    let prices = vec![Price::new("handed over", Measure::OverflowCalls, euros("1"))];
+    let contract = Contract {
+        tariff: Some(Box::new(Tariff { prices, ..Tariff::default() })),
+        ..samples::contract("aurora")
+    };
+    let run = floor.play(&loads(), &team, 1);
+
+    let (_, money) =
+        PriceList { contracts: vec![contract], ..PriceList::default() }.price(&floor, &team, &run).unwrap();
+
+    let handed_over = 320 - tallies(&floor, &run)[0].answered.cast_signed();
+    assert!((60..100).contains(&handed_over), "{handed_over}");
+    assert_eq!(money[0].revenue_micros, handed_over * 1_000_000);
 }

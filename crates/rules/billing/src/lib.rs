@@ -66,6 +66,7 @@ pub use tariff::breakdown::Breakdown;
 pub use tariff::estimate::{CallSegment, Estimate};
 pub use tariff::exempt::{exempt_contacts, exempt_items};
 pub use tariff::increments::billed;
+pub use tariff::projection::{PricingError, WorkSample, common_currency, without_monthly_terms};
 pub use tariff::proration::Days;
 pub use tariff::quantity::{Charge, Free, Portion};
 pub use tariff::surcharge::{Surcharges, WHOLE};

@@ -176,6 +176,7 @@ impl<'a> Account<'a, '_> {
             closing: true,
             rated_micros: self.rated_micros(month)?,
             earlier_micros,
+            weights: None,
         })?;
         let charged = tariffs.into_iter().zip(bills).zip(services);
         Ok(charged

@@ -54,6 +54,8 @@ pub(crate) struct ContractMonth<'a> {
     pub rated_micros: i64,
     /// What earlier months of the quarter contribute to its minimum, in micro-units.
     pub earlier_micros: i64,
+    /// How often each piece of work counts, by its name, when the work is a sample.
+    pub weights: Option<&'a BTreeMap<String, u32>>,
 }
 
 /// One tariff of a [`ContractMonth`].
@@ -144,6 +146,13 @@ pub enum RatingError {
 /// # Errors
 /// When a zone or calendar is unknown, currencies differ or a sum is out of range.
 pub fn bill(it: &Billable<'_>) -> Result<Bill, RatingError> {
+    bill_weighted(it, None)
+}
+
+pub(super) fn bill_weighted(
+    it: &Billable<'_>,
+    weights: Option<&BTreeMap<String, u32>>,
+) -> Result<Bill, RatingError> {
     let mut usage: Vec<&Usage> = it.usage.iter().collect();
     usage.sort_by_key(|&it| (it.at, &it.name));
     usage.dedup_by_key(|it| &it.name);
@@ -168,6 +177,7 @@ pub fn bill(it: &Billable<'_>) -> Result<Bill, RatingError> {
         closing: it.closing,
         rated_micros: if quarterly { 0 } else { it.spent_micros },
         earlier_micros: if quarterly { it.spent_micros } else { 0 },
+        weights,
     };
     bill_versions(&month)?.pop().ok_or(RatingError::OutOfRange)
 }
@@ -183,7 +193,13 @@ pub(crate) fn bill_versions(month: &ContractMonth<'_>) -> Result<Vec<Bill>, Rati
         let period = (bounds.0.max(version.counts.0), bounds.1.min(version.counts.1));
         let surcharges = Surcharges::new(version.tariff, zone, month.calendars)?;
         for price in &version.tariff.prices {
-            meters.entry(Meter::key(price)).or_default().measure(version, price, period, &surcharges);
+            meters.entry(Meter::key(price)).or_default().measure(
+                version,
+                price,
+                period,
+                &surcharges,
+                month.weights,
+            );
         }
         unpriced.push(unpriced_of(version, period));
     }
@@ -248,6 +264,7 @@ impl<'a> Meter<'a> {
         price: &'a Price,
         period: (Timestamp, Timestamp),
         surcharges: &Surcharges,
+        weights: Option<&BTreeMap<String, u32>>,
     ) {
         let priced = |contact| Some((contact, priced_segments(version.tariff, price, contact)?));
         let mut contacts: Vec<_> = version.contacts.iter().copied().filter_map(priced).collect();
@@ -258,8 +275,12 @@ impl<'a> Meter<'a> {
             let short =
                 price.short_ms.0 > 0 && counted(price, contact) < price.short_ms && self.short_count < most;
             let free = contact.iter().find_map(|it| it.frees(price)).or(short.then_some(Free::Short));
-            let charged = charge(price, at, &segments, period, surcharges, free);
-            self.short_count += u32::from(free == Some(Free::Short) && !charged.is_empty());
+            let mut charged = charge(price, at, &segments, period, surcharges, free);
+            let weight = weights.and_then(|it| it.get(&contact.first()?.name)).copied().unwrap_or(1);
+            charged.iter_mut().for_each(|it| it.repeat(weight.into()));
+            if free == Some(Free::Short) && !charged.is_empty() {
+                self.short_count = self.short_count.saturating_add(weight);
+            }
             charges.extend(charged);
         }
         self.charges.push_back((price, charges));

@@ -7,6 +7,7 @@ pub(crate) mod breakdown;
 pub(crate) mod estimate;
 pub(crate) mod exempt;
 pub(crate) mod increments;
+pub(crate) mod projection;
 pub(crate) mod proration;
 pub(crate) mod quantity;
 pub(crate) mod sheet;

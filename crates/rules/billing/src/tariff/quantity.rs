@@ -130,6 +130,13 @@ impl Charge {
         }
     }
 
+    /// Makes it the charge for `count` such pieces of work.
+    pub(crate) fn repeat(&mut self, count: i64) {
+        let portions = self.portions.iter_mut().map(|it| &mut it.quantity);
+        let quantities = [&mut self.measured, &mut self.added].into_iter().chain(self.free.values_mut());
+        quantities.chain(portions).for_each(|it| *it *= count);
+    }
+
     fn add_portion(&mut self, quantity: i64, factor: i64) {
         match self.portions.last_mut() {
             _ if quantity == 0 => {}
