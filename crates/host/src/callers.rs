@@ -328,7 +328,7 @@ const TABLE: &[(&str, &[Row])] = &[
         (&[Gateway], &["PlanIntervalImport", "ImportIntervals", "ListIntervalImports", "WithdrawIntervalImport"]),
         (&[Reporting], &["GetImportedHistory"]),
     ]),
-    ("trunkline.workforce.v1.WhatIfService", &[(&[Gateway], &["RunWhatIf", "PriceWhatIf", "GetSharingSaving"])]),
+    ("trunkline.workforce.v1.WhatIfService", &[(&[Gateway], &["RunWhatIf", "PriceWhatIf", "GetSharingSaving", "PlanHiring", "PriceHiring"])]),
     ("trunkline.reporting.v1.IntradayService", &[
         (&[Gateway], &["GetIntraday", "ListAbandonedContacts", "GetTodayFigures", "GetContactParties"]),
     ]),

@@ -4,6 +4,7 @@
 //! roster. A call rings at one phone.
 
 mod money;
+mod months;
 #[cfg(test)]
 mod tests;
 
@@ -17,6 +18,7 @@ use trunkline_model::vocabulary::{
 };
 
 pub use self::money::{CompanyMoney, PriceList};
+pub use self::months::{MonthMoney, MonthPrices, PlanAmounts, PlanPrices, RevenueOmission};
 use crate::day::{self, Call, Day, End, Shift};
 use crate::random::{exponential, uniform};
 

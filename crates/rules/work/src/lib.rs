@@ -8,6 +8,7 @@
 mod agent;
 mod conversation;
 mod engagement;
+pub mod expected;
 mod fold;
 mod reported;
 mod session;

@@ -2,6 +2,7 @@
 
 mod deadline;
 pub mod forecast;
+pub mod hiring;
 pub mod roster;
 pub mod skills;
 

@@ -6,10 +6,11 @@
 //! | the work of some queues on some days, and the agents for it | `workload.rs` |
 //! | `ForecastService` | `api.rs`, `answers.rs` |
 //! | `IntervalImportService` | `imports.rs`, `interval_file.rs` |
-//! | `WhatIfService` | `what_if.rs`, `scenario.rs`, `totals.rs` |
+//! | `WhatIfService` | `what_if.rs`, `scenario.rs`, `totals.rs`, `hiring.rs` |
 
 mod answers;
 mod api;
+mod hiring;
 mod history;
 mod imports;
 mod interval_file;

@@ -13,10 +13,11 @@ use trunkline_replay::what_if::{Floor, PriceList, QueueLoad};
 use trunkline_runtime::grpc::{RejectionKind, status_of};
 use trunkline_workforce_api::v1 as api;
 use trunkline_workforce_api::v1::what_if_service_server::WhatIfService;
-use trunkline_workforce_rules::forecast::{DayDemand, StaffingRules};
+use trunkline_workforce_rules::forecast::{QueueSeries, StaffingRules};
 use trunkline_workforce_rules::roster::Rosters;
 use trunkline_workforce_rules::skills::SkillMap;
 
+use super::hiring;
 use super::history::{DaySpan, unknown_company};
 use super::scenario::{Changes, bounds, needed, unrostered};
 use super::totals::Totals;
@@ -87,6 +88,26 @@ impl WhatIfService for WhatIfApi {
             sharing_saving(&Simulation::new(workload, operator)?)
         });
         answer.await.map(Response::new)
+    }
+
+    async fn plan_hiring(
+        &self,
+        request: Request<api::PlanHiringRequest>,
+    ) -> Result<Response<api::PlanHiringResponse>, Status> {
+        let it = request.into_inner();
+        let plan =
+            hiring::plan(&self.context, self.permit()?, &it.staff_group_id, it.assumptions, false).await?;
+        Ok(Response::new(api::PlanHiringResponse { plan: Some(plan) }))
+    }
+
+    async fn price_hiring(
+        &self,
+        request: Request<api::PriceHiringRequest>,
+    ) -> Result<Response<api::PriceHiringResponse>, Status> {
+        let it = request.into_inner();
+        let plan =
+            hiring::plan(&self.context, self.permit()?, &it.staff_group_id, it.assumptions, true).await?;
+        Ok(Response::new(api::PriceHiringResponse { plan: Some(plan) }))
     }
 }
 
@@ -173,10 +194,8 @@ fn comparison(
     };
     let run_count = simulation.run_count(scenario.run_count, volume.max(1.0))?;
     let needs = workload.need(&simulation.days, |it| !is_backlog(it))?;
-    let wrap_up_shares = floor
-        .queues
-        .iter()
-        .map(|it| simulation.ratio(it, |day| (day.wrap_up_ms, day.handle_ms.iter().sum())).unwrap_or(0.0));
+    let wrap_up_shares =
+        floor.queues.iter().map(|it| simulation.series(it).map_or(0.0, QueueSeries::wrap_up_share));
     let prices = prices.map(|it| PriceList { wrap_up_shares: wrap_up_shares.collect(), ..it });
     let (mut before, mut after) =
         (changes.rostered(workload, published), changes.rostered(workload, proposed));
@@ -279,11 +298,8 @@ impl Simulation {
             .min((CONTACT_COUNT_MAX / contacts.max(1.0)) as u32))
     }
 
-    /// The ratio of two sums over a queue's history; `None` when the second is zero.
-    fn ratio(&self, queue: &Queue, parts: impl Fn(&DayDemand) -> (i64, i64)) -> Option<f64> {
-        let history = &self.workload.companies[&queue.company_id].1.queues.get(&queue.queue_id)?.history;
-        let (above, below) = history.values().map(parts).fold((0, 0), |sum, it| (sum.0 + it.0, sum.1 + it.1));
-        (below > 0).then(|| above as f64 / below as f64)
+    fn series(&self, queue: &Queue) -> Option<&QueueSeries> {
+        self.workload.companies[&queue.company_id].1.queues.get(&queue.queue_id)
     }
 
     /// A forecast day varies as the `run`th latest real day of its kind did.
@@ -293,7 +309,8 @@ impl Simulation {
             workload.companies.iter().map(|(it, (_, company))| (it, company.run_now(workload.now))).collect();
         let load = |queue: &Queue| {
             let patience_ms = self
-                .ratio(queue, |day| (day.wait_ms, day.abandoned_count.into()))
+                .series(queue)
+                .and_then(|it| it.ratio(|day| (day.wait_ms, day.abandoned_count.into())))
                 .unwrap_or(PATIENCE_MS_USUAL);
             let mut load = QueueLoad { quarters: Vec::new(), rates: false, patience_ms };
             for day in workload.within(&self.days[&queue.company_id]) {

@@ -46,13 +46,8 @@ impl Workload {
         span: DaySpan,
     ) -> Result<Self, Status> {
         let (queues, agents, rules) = context.read(|_, directory, now| {
-            let unknown = || status_of(RejectionKind::NotFound, "UNKNOWN_STAFF_GROUP", "no such staff group");
-            let group = directory.staff_group(staff_group_id, now).ok_or_else(unknown)?;
-            let rules = StaffingRules {
-                service_level_basis_points: group.service_level_basis_points,
-                occupancy_max_basis_points: group.occupancy_max_basis_points,
-                shrinkage_basis_points: group.shrinkage_basis_points,
-            };
+            let group = directory.staff_group(staff_group_id, now).ok_or_else(unknown_staff_group)?;
+            let rules = StaffingRules::of(group);
             let queues = group.queues.iter().filter_map(|it| directory.queue(it, now)).cloned().collect();
             Ok((
                 queues,
@@ -112,11 +107,7 @@ impl Workload {
             all.insert(company_id.clone(), days);
         }
         if all.values().flat_map(|it| self.within(it)).all(|it| it.queues.is_empty()) {
-            let message = format!(
-                "no queue has a forecast for these days: that takes {HISTORY_DAY_COUNT_MIN} days of history. Import past calls, or \
-                 enter the client's own total as an adjustment"
-            );
-            return Err(status_of(RejectionKind::FailedPrecondition, "NO_FORECAST", message));
+            return Err(no_forecast());
         }
         Ok(all)
     }
@@ -182,6 +173,18 @@ fn asked(starts: &[Option<Timestamp>], needs: Vec<QuarterNeed>) -> Needs {
     starts.iter().zip(needs).filter_map(|(at, need)| Some(((*at)?, need))).collect()
 }
 
-fn too_large(why: impl std::error::Error) -> Status {
+pub(super) fn unknown_staff_group() -> Status {
+    status_of(RejectionKind::NotFound, "UNKNOWN_STAFF_GROUP", "no such staff group")
+}
+
+pub(super) fn no_forecast() -> Status {
+    let message = format!(
+        "no queue has a forecast for these days: that takes {HISTORY_DAY_COUNT_MIN} days of history. Import past calls, or \
+         enter the client's own total as an adjustment"
+    );
+    status_of(RejectionKind::FailedPrecondition, "NO_FORECAST", message)
+}
+
+pub(super) fn too_large(why: impl std::error::Error) -> Status {
     status_of(RejectionKind::FailedPrecondition, "LOAD_TOO_LARGE", why.to_string())
 }

@@ -33,7 +33,7 @@ pub struct QueueDay {
     /// The day's contacts without adjustments.
     pub unadjusted: f64,
     /// The yearly season's factor in them, against that of the last eight weeks; `None` with less than a year of history.
-    pub(super) season: Option<f64>,
+    pub(crate) season: Option<f64>,
     pub(super) deviation: f64,
     pub(super) dispersion: f64,
 }

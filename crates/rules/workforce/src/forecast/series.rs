@@ -27,6 +27,18 @@ pub struct QueueSeries {
 }
 
 impl QueueSeries {
+    /// The ratio of two sums over its history; `None` when the second is zero.
+    pub fn ratio(&self, parts: impl Fn(&DayDemand) -> (i64, i64)) -> Option<f64> {
+        let (above, below) =
+            self.history.values().map(parts).fold((0, 0), |sum, it| (sum.0 + it.0, sum.1 + it.1));
+        (below > 0).then(|| above as f64 / below as f64)
+    }
+
+    /// The share of its handle time that is wrap-up. Imported intervals do not tell it.
+    pub fn wrap_up_share(&self) -> f64 {
+        self.ratio(|day| (day.wrap_up_ms, day.handle_ms.iter().sum())).unwrap_or(0.0)
+    }
+
     /// Adds a whole day of imported history. Where contacts were also counted here, the source with more of them counts: the
     /// other has test calls, the rest after a cut-over, or the same calls again.
     pub fn import(&mut self, day: &ImportedDay) {

@@ -3,7 +3,7 @@
 //! Calls and chats of queues that share agents are one load for Erlang C, because the sum over queues overstaffs. E-mails and tasks are a
 //! backlog with a deadline, and fill the valleys that the calls leave.
 
-use trunkline_model::facts::{Agent, Company, Queue, ServiceGoal};
+use trunkline_model::facts::{Agent, Company, Queue, ServiceGoal, StaffGroup};
 use trunkline_model::vocabulary::{Millis, QueueId};
 use trunkline_reporting_rules::{Demand, Goal, StaffingError, staffing};
 
@@ -95,12 +95,28 @@ impl StaffedQueue {
 }
 
 impl StaffingRules {
+    pub fn of(group: &StaffGroup) -> Self {
+        Self {
+            service_level_basis_points: group.service_level_basis_points,
+            occupancy_max_basis_points: group.occupancy_max_basis_points,
+            shrinkage_basis_points: group.shrinkage_basis_points,
+        }
+    }
+
     /// The agents for `count` quarter-hours, if each serves every queue.
     ///
     /// # Errors
     /// When a load is too large to compute.
     pub fn need(&self, queues: &[StaffedQueue], count: usize) -> Result<Vec<QuarterNeed>, StaffingError> {
-        Ok(self.need_of_sets(queues, &[queues.iter().collect()], |_| Some(0), count)?.remove(0))
+        self.need_of(&Vec::from_iter(queues), count)
+    }
+
+    pub(crate) fn need_of(
+        &self,
+        queues: &[&StaffedQueue],
+        count: usize,
+    ) -> Result<Vec<QuarterNeed>, StaffingError> {
+        Ok(self.need_of_sets(queues, &[queues.to_vec()], |_| Some(0), count)?.remove(0))
     }
 
     /// The agents for `count` quarter-hours, by set of skills.
@@ -125,13 +141,13 @@ impl StaffingRules {
         // A backlog fills only the valleys of work that its own agents must do. Other valleys may find them all at home.
         let closure =
             |queue: &StaffedQueue| skills.skill_of(&queue.queue_id).map(|it| skills.skills[it].closure);
-        self.need_of_sets(queues, &sets.collect::<Vec<_>>(), closure, count)
+        self.need_of_sets(&Vec::from_iter(queues), &sets.collect::<Vec<_>>(), closure, count)
     }
 
     /// `valleys` names the set into whose valleys a backlog goes.
     fn need_of_sets(
         &self,
-        queues: &[StaffedQueue],
+        queues: &[&StaffedQueue],
         sets: &[Vec<&StaffedQueue>],
         valleys: impl Fn(&StaffedQueue) -> Option<usize>,
         count: usize,

@@ -18,7 +18,7 @@ pub(crate) struct Eligibility<'a> {
 }
 
 /// The queues whose contacts are forecast: those that the group has now.
-pub(super) fn group_queues<'a>(
+pub(crate) fn group_queues<'a>(
     directory: &'a Directory,
     staff_group_id: &StaffGroupId,
     now: Timestamp,
@@ -48,16 +48,25 @@ impl<'a> Eligibility<'a> {
 
     /// Whether an agent has the skills, the channel and the certification for each of [`group_queues`].
     pub fn served(&self, agent_id: &AgentId) -> Vec<bool> {
+        let certified = |queue: &Queue| {
+            self.instants.iter().all(|at| self.directory.certified(agent_id, &queue.company_id, *at))
+        };
+        self.skilled(agent_id)
+            .zip(&self.queues)
+            .map(|(skilled, (queue, _))| skilled && certified(queue))
+            .collect()
+    }
+
+    /// As [`Eligibility::served`], whether or not the agent is certified.
+    pub fn skilled(&self, agent_id: &AgentId) -> impl Iterator<Item = bool> {
         let (directory, at) = (self.directory, self.instants[0]);
         // A removed agent's past shifts still count.
         let agent =
             if self.over { directory.last_agent(agent_id, at) } else { directory.agent(agent_id, at) };
-        let serves = |(queue, steps): &(&Queue, Vec<Queue>)| {
-            let skilled =
-                |agent| std::iter::once(*queue).chain(steps).any(|it| directory.can_serve(agent, it, at));
-            agent.is_some_and(skilled)
-                && self.instants.iter().all(|at| directory.certified(agent_id, &queue.company_id, *at))
-        };
-        self.queues.iter().map(serves).collect()
+        self.queues.iter().map(move |(queue, steps)| {
+            agent.is_some_and(|agent| {
+                std::iter::once(*queue).chain(steps).any(|it| directory.can_serve(agent, it, at))
+            })
+        })
     }
 }

@@ -14,8 +14,7 @@ use trunkline_directory_rules::Directory;
 use trunkline_model::facts::{Agent, Queue};
 use trunkline_model::vocabulary::{AgentId, QueueId, StaffGroupId, Timestamp};
 
-pub(crate) use self::eligibility::Eligibility;
-use self::eligibility::group_queues;
+pub(crate) use self::eligibility::{Eligibility, group_queues};
 pub use self::sets::SkillSet;
 
 /// The most queues in the name of a skill.

@@ -7410,6 +7410,46 @@ export interface paths {
         patch?: never;
         trace?: never;
     };
+    "/v1/staff-groups/{staff_group_id}:planHiring": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        get?: never;
+        put?: never;
+        /**
+         * Returns the agents that a staff group needs by month, the classes to hire, and what overflow and lending save.
+         * @description Returns the agents that a staff group needs by month, the classes to hire, and what overflow and lending save.
+         */
+        post: operations["PlanHiring"];
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/v1/staff-groups/{staff_group_id}:priceHiring": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        get?: never;
+        put?: never;
+        /**
+         * As PlanHiring, with each company's revenue, cost and margin.
+         * @description As PlanHiring, with each company's revenue, cost and margin.
+         */
+        post: operations["PriceHiring"];
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
     "/v1/staff-groups/{staff_group_id}:priceWhatIf": {
         parameters: {
             query?: never;
@@ -19059,6 +19099,23 @@ export interface components {
         };
         /** @description The answer of AnswerShiftRequest. */
         "trunkline.workforce.v1.AnswerShiftRequestResponse": Record<string, never>;
+        "trunkline.workforce.v1.ArrangementMonth": {
+            /** Format: uint64 */
+            contactCount: string;
+            month: string;
+            /** Format: int64 */
+            neededMs: string;
+            /** @enum {string} */
+            risk: "LENDER_RISK_UNSPECIFIED" | "LENDER_RISK_NONE" | "LENDER_RISK_WITHOUT_HIRES" | "LENDER_RISK_WITH_HIRES";
+            /** Format: int32 */
+            savedHundredths: number;
+            /** Format: int64 */
+            savedMicros: string;
+            /** Format: int64 */
+            savedMs: string;
+            /** Format: int64 */
+            spareMs: string;
+        };
         /** @description An agent's time for an activity. */
         "trunkline.workforce.v1.Attendance": {
             /** @description The agent, `agt_…`. */
@@ -19486,6 +19543,80 @@ export interface components {
             /** @description The Monday. */
             week: string;
         };
+        "trunkline.workforce.v1.HiringAssumptions": {
+            attritionBasisPoints?: number;
+            /** Format: int32 */
+            growthBasisPoints?: number;
+            /** Format: int64 */
+            hireMicros?: string;
+            monthCount?: number;
+            rampUpBasisPoints?: number;
+            rampUpDayCount?: number;
+            recruitingDayCount?: number;
+            shrinkageBasisPoints?: number;
+            trainingAttritionBasisPoints?: number;
+            trainingDayCount?: number;
+            /** Format: int64 */
+            weekMs?: string;
+        };
+        "trunkline.workforce.v1.HiringClass": {
+            agentCount: number;
+            companyId: string;
+            month: string;
+            queueIds: string[];
+            readyDate: string;
+            startDate: string;
+        };
+        "trunkline.workforce.v1.HiringCompany": {
+            companyId: string;
+            /** Format: uint64 */
+            contactCount: string;
+            money?: components["schemas"]["trunkline.workforce.v1.HiringMoney"];
+        };
+        "trunkline.workforce.v1.HiringMoney": {
+            /** Format: int64 */
+            costMicros: string;
+            /** Format: int64 */
+            hiringMicros: string;
+            /** Format: int64 */
+            marginMicros: string;
+            /** Format: int64 */
+            revenueMicros: string;
+        };
+        "trunkline.workforce.v1.HiringMonth": {
+            companies: components["schemas"]["trunkline.workforce.v1.HiringCompany"][];
+            /** Format: uint64 */
+            contactCount: string;
+            /** Format: uint64 */
+            headcountHundredths: string;
+            hireCount: number;
+            /** Format: uint64 */
+            hiredHundredths: string;
+            /** Format: uint64 */
+            missingHundredths: string;
+            money?: components["schemas"]["trunkline.workforce.v1.HiringMoney"];
+            month: string;
+            /** Format: uint64 */
+            neededHundredths: string;
+            /** Format: int64 */
+            neededMs: string;
+            peakAgentCount: number;
+            /** Format: uint64 */
+            presentHundredths: string;
+        };
+        "trunkline.workforce.v1.HiringPlan": {
+            arrangements: components["schemas"]["trunkline.workforce.v1.SharingArrangement"][];
+            classes: components["schemas"]["trunkline.workforce.v1.HiringClass"][];
+            currency: string;
+            moneyProblem: string;
+            months: components["schemas"]["trunkline.workforce.v1.HiringMonth"][];
+            omissions: components["schemas"]["trunkline.workforce.v1.RevenueOmission"][];
+            seasonlessQueueIds: string[];
+            unforecastQueueIds: string[];
+            unskilledAgentCount: number;
+            /** Format: int64 */
+            weekMs: string;
+        };
         /** @description Imports a file. */
         "trunkline.workforce.v1.ImportIntervalsRequest": {
             /** @description The person or key that asks; the gateway fills it in. */
@@ -19848,6 +19979,18 @@ export interface components {
             /** @description The agents who are not on queue at a time that fits, `agt_…`. */
             missingAgentIds: string[];
         };
+        /** @description Asks for a hiring plan. */
+        "trunkline.workforce.v1.PlanHiringRequest": {
+            /** @description What the plan assumes. */
+            assumptions?: components["schemas"]["trunkline.workforce.v1.HiringAssumptions"];
+            /** @description The staff group, `stg_…`. */
+            staffGroupId?: string;
+        };
+        /** @description The answer of PlanHiring. */
+        "trunkline.workforce.v1.PlanHiringResponse": {
+            /** @description The plan, without money. */
+            plan?: components["schemas"]["trunkline.workforce.v1.HiringPlan"];
+        };
         /** @description Asks what an import would do. */
         "trunkline.workforce.v1.PlanIntervalImportRequest": {
             /** @description The company, `cmp_…`. */
@@ -19906,6 +20049,18 @@ export interface components {
             kind: "PLANNED_KIND_UNSPECIFIED" | "PLANNED_KIND_BREAK" | "PLANNED_KIND_TRAINING" | "PLANNED_KIND_MEETING" | "PLANNED_KIND_COACHING" | "PLANNED_KIND_GAP" | "PLANNED_KIND_LEAVE";
             /** Format: int64 */
             toMs: string;
+        };
+        /** @description Asks for a hiring plan with its money. */
+        "trunkline.workforce.v1.PriceHiringRequest": {
+            /** @description What the plan assumes. */
+            assumptions?: components["schemas"]["trunkline.workforce.v1.HiringAssumptions"];
+            /** @description The staff group, `stg_…`. */
+            staffGroupId?: string;
+        };
+        /** @description The answer of PriceHiring. */
+        "trunkline.workforce.v1.PriceHiringResponse": {
+            /** @description The plan, with money. */
+            plan?: components["schemas"]["trunkline.workforce.v1.HiringPlan"];
         };
         /** @description Asks what a scenario changes and costs. */
         "trunkline.workforce.v1.PriceWhatIfRequest": {
@@ -20003,6 +20158,12 @@ export interface components {
             /** @description The request, `abs_…` or `swp_…`. */
             requestId: string;
         };
+        "trunkline.workforce.v1.RevenueOmission": {
+            companyId: string;
+            partial: boolean;
+            prices: string[];
+            uncontracted: boolean;
+        };
         /** @description A rule that a shift breaks. */
         "trunkline.workforce.v1.RuleViolation": {
             /** @description The agent, `agt_…`. */
@@ -20097,6 +20258,15 @@ export interface components {
         };
         /** @description The answer of SetWorkPatterns. */
         "trunkline.workforce.v1.SetWorkPatternsResponse": Record<string, never>;
+        "trunkline.workforce.v1.SharingArrangement": {
+            companyId: string;
+            guarded: boolean;
+            /** @enum {string} */
+            kind: "ARRANGEMENT_KIND_UNSPECIFIED" | "ARRANGEMENT_KIND_OVERFLOW_TO_CLIENT" | "ARRANGEMENT_KIND_OVERFLOW_FROM_CLIENT" | "ARRANGEMENT_KIND_LENDING" | "ARRANGEMENT_KIND_COMMON_AGENTS";
+            months: components["schemas"]["trunkline.workforce.v1.ArrangementMonth"][];
+            partnerCompanyIds: string[];
+            queueId: string;
+        };
         "trunkline.workforce.v1.Shift": {
             activities: components["schemas"]["trunkline.workforce.v1.PlannedActivity"][];
             agentId: string;
@@ -34537,6 +34707,78 @@ export interface operations {
                 };
                 content: {
                     "application/json": components["schemas"]["trunkline.workforce.v1.ListStaffGroupsResponse"];
+                };
+            };
+            /** @description What went wrong. */
+            default: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
+    PlanHiring: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path: {
+                /** @description The staff group, `stg_…`. */
+                staff_group_id: string;
+            };
+            cookie?: never;
+        };
+        requestBody?: {
+            content: {
+                "application/json": components["schemas"]["trunkline.workforce.v1.PlanHiringRequest"];
+            };
+        };
+        responses: {
+            /** @description The answer of PlanHiring. */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["trunkline.workforce.v1.PlanHiringResponse"];
+                };
+            };
+            /** @description What went wrong. */
+            default: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
+    PriceHiring: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path: {
+                /** @description The staff group, `stg_…`. */
+                staff_group_id: string;
+            };
+            cookie?: never;
+        };
+        requestBody?: {
+            content: {
+                "application/json": components["schemas"]["trunkline.workforce.v1.PriceHiringRequest"];
+            };
+        };
+        responses: {
+            /** @description The answer of PriceHiring. */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["trunkline.workforce.v1.PriceHiringResponse"];
                 };
             };
             /** @description What went wrong. */

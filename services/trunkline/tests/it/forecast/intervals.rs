@@ -7,7 +7,7 @@ use jiff::civil::Date;
 use super::*;
 
 /// `count` of each day's age in each half-hour from 08:00 to 18:00, of five minutes each.
-fn report(
+pub fn report(
     queue: &str,
     today: Date,
     ages: std::ops::RangeInclusive<i32>,
@@ -21,7 +21,7 @@ fn report(
     text
 }
 
-fn file(kind: &str, text: &str) -> Value {
+pub fn file(kind: &str, text: &str) -> Value {
     let content = base64::engine::general_purpose::STANDARD.encode(text);
     json!({ "file": { "kind": format!("INTERVAL_IMPORT_KIND_{kind}"), "fileName": "old.csv", "content": content }, "author": "Ines" })
 }

@@ -1,6 +1,7 @@
 //! Forecasts as they are used: `trunkline forecast`, and a cluster with imported history.
 
 mod bank;
+mod hiring;
 mod intervals;
 
 use std::collections::BTreeMap;
