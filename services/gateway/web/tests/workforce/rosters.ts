@@ -37,6 +37,14 @@ export function historyLines(support: string, refunds: string): string[] {
   return lines;
 }
 
+export async function importHistory(cluster: Cluster, company_id: string, lines: string[]): Promise<void> {
+  await cluster.post('/v1/companies/{company_id}/forecast/imports', {
+    company_id,
+    file: { content: csv(lines), fileName: 'history.csv', kind: 'INTERVAL_IMPORT_KIND_HISTORY' },
+    author: 'portal test',
+  });
+}
+
 /** Publishes the week of a date. A shift is `agent,date,start,end`. */
 export async function publishShifts(cluster: Cluster, date: string, shifts: string[]): Promise<void> {
   const week = { staff_group_id: GROUP, week: date };

@@ -5,7 +5,7 @@ import { expectAccessible } from '../support/axe';
 import type { Cluster } from '../support/cluster';
 import { expect, test } from '../support/fixtures';
 import { HELIO, MIRA, REFUNDS } from '../support/scene';
-import { addStaffGroup, csv, GROUP, historyLines, laterWeek, publishShifts, ROSTER } from './rosters';
+import { addStaffGroup, GROUP, historyLines, importHistory, laterWeek, publishShifts, ROSTER } from './rosters';
 
 const [TUESDAY, FRIDAY, SATURDAY] = [1, 4, 5];
 const SUPPORTERS = ['Anna', 'Ben', 'Carla', 'Dirk', 'Emma', 'Finn', 'Greta', 'Hans'];
@@ -42,12 +42,7 @@ async function publishWeek(cluster: Cluster, plan: Plan): Promise<(day: number) 
   const agents = plan.agents.map(([name, skills]) => agent(name, skills));
   await addStaffGroup(cluster, "{ shift_templates: [{ starts: '09:00', length: 8h }] }", agents);
 
-  const history = historyLines(plan.support, plan.refunds);
-  await cluster.post('/v1/companies/{company_id}/forecast/imports', {
-    company_id: HELIO,
-    file: { content: csv(history), fileName: 'history.csv', kind: 'INTERVAL_IMPORT_KIND_HISTORY' },
-    author: 'portal test',
-  });
+  await importHistory(cluster, HELIO, historyLines(plan.support, plan.refunds));
 
   const shifts = [0, 1, 2, 3, 4, 5, 6].flatMap((day) =>
     plan.working(day).map((id) => `${id},${date(day)},09:00,17:00`),
