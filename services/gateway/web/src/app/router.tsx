@@ -72,6 +72,13 @@ const whatIf = createRoute({
   validateSearch: values('group', 'week', 'day'),
   component: lazyRouteComponent(() => import('../pages/forecast/WhatIf'), 'WhatIf'),
 });
+const hiringPlan = createRoute({
+  getParentRoute: () => operator,
+  path: '/schedule/hiring',
+  // The page reads its assumptions itself, which keeps their names out of the first script.
+  validateSearch: values('group', 'money'),
+  component: lazyRouteComponent(() => import('../pages/forecast/hiring/Hiring'), 'Hiring'),
+});
 const planningRules = createRoute({
   getParentRoute: () => operator,
   path: '/schedule/rules',
@@ -311,6 +318,7 @@ export const router = createRouter({
       schedule,
       plannerForecast,
       whatIf,
+      hiringPlan,
       planningRules,
       audioQuality,
     ]),

@@ -17,6 +17,8 @@ export interface ColumnOf {
   /** What the column says when it is pointed at. */
   says: string;
   parts: Part[];
+  /** A level to compare the parts with, drawn as a line across the column. */
+  mark?: number;
 }
 
 interface Props {
@@ -47,7 +49,7 @@ export function Columns({ label, columns, unit, now }: Props): ReactNode {
   const [box, width] = useWidth();
   const [pointed, setPointed] = useState<number | null>(null);
   const base = HEIGHT - BELOW;
-  const most = Math.max(4, ...columns.map((column) => total(column.parts)));
+  const most = Math.max(4, ...columns.map((column) => Math.max(total(column.parts), column.mark ?? 0)));
   const y = linear([0, most], [base, TOP]);
   const step = Math.max(0, Math.min((width - LABEL_PX) / Math.max(1, columns.length), COLUMN_PX_MAX));
   // Few columns end before the page does, and so do the lines behind them.
@@ -83,6 +85,7 @@ export function Columns({ label, columns, unit, now }: Props): ReactNode {
                 className={`fill-${tone}`}
               />
             ))}
+            {column.mark ? <path d={`M0 ${y(column.mark)}h${step * (1 - GAP)}`} className="level" /> : null}
           </g>
         ))}
         <line x2={right} y1={base} y2={base} className="line" />

@@ -14,6 +14,7 @@ import type facts from './facts/en.json';
 import type floor from './floor/en.json';
 import type forecast from './forecast/en.json';
 import type forms from './forms/en.json';
+import type hiring from './hiring/en.json';
 import type imports from './imports/en.json';
 import type interpreters from './interpreters/en.json';
 import type knowledge from './knowledge/en.json';
@@ -45,6 +46,7 @@ export type MessageId =
   | keyof typeof facts
   | keyof typeof floor
   | keyof typeof forecast
+  | keyof typeof hiring
   | keyof typeof oversight
   | keyof typeof speech
   | keyof typeof quality

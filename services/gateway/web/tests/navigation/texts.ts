@@ -13,7 +13,7 @@ const VERBATIM = 'code:not(:is(h1, h2, h3, a, button) *), pre, textarea, kbd, no
 const ID_LABEL = /^(ID|Идентификатор)$/;
 /** The fields of responses that hold what a user typed. The server's own sentences and words are in others. */
 const TYPED =
-  /(name|title|text|meaning|login|author|comment|subject|term|owner|actor|claim|answer|feedback|ground|note|phrase|prompt|sip_user|tag|keyword|excerpt|searches\.query)s?$|reasons(\.reason)?$/i;
+  /(name|title|text|meaning|login|author|comment|subject|term|owner|actor|claim|answer|feedback|ground|note|phrase|prompt|sip_user|tag|keyword|excerpt|searches\.query|omissions\.price)s?$|reasons(\.reason)?$/i;
 /** Addresses, file names, abbreviations such as EUR, the key Alt, and the codes of a language and an encoding. */
 const NEUTRAL = /\S*\w(@|\.[a-z]|:\/\/)\S+|\b[A-Z]{2,4}\b|\bAlt\b|^(en|windows-1252)$/g;
 

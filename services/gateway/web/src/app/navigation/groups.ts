@@ -144,6 +144,7 @@ export function groupsOf(who: Session): Group[] {
           })
         : can('forecast') && ofClient('nav.forecast', '/forecast'),
       can('plan') && !who.limited && page('whatIf.title', '/schedule/what-if', { inherits: ['group', 'week'] }),
+      can('plan') && !who.limited && page('hiring.title', '/schedule/hiring', { inherits: ['group'] }),
       can('configurePlanning') && page('nav.planningRules', '/schedule/rules'),
     ]),
     group('nav.quality', 'tick', [

@@ -37,6 +37,7 @@ test('permissions decide the pages, and an empty group is left out', () => {
   expect(staff('supervisor', [])).toEqual([]);
   expect(routesOf(staff('evaluator', ['reports.read']))).toEqual(['/$company', '/$company/reports']);
   expect(routesOf(staff('supervisor', EVERYTHING, { limited: true }))).not.toContain('/schedule/what-if');
+  expect(routesOf(staff('supervisor', EVERYTHING, { limited: true }))).not.toContain('/schedule/hiring');
   expect(routesOf(staff('administrator', EVERYTHING))).not.toContain('/my-day');
 });
 

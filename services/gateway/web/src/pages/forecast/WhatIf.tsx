@@ -24,6 +24,7 @@ import { ServerText, useFormats, useText } from '../../i18n/text';
 import { Late } from '../../parts/Late';
 import { DayField } from '../../parts/LazyDateField';
 import { Failed } from '../../parts/Why';
+import { GroupChoice } from './GroupChoice';
 import { breakdownOf, misses } from './queueLevels';
 import { QueueResults } from './QueueResults';
 import { Results } from './Results';
@@ -53,25 +54,11 @@ export function WhatIf(): ReactNode {
   const group = groups.find((it) => it.staffGroupId === search.group) ?? groups[0];
   return (
     <main id="main" className="page forecast">
-      <div className="heading">
-        <div className="acts">
-          {group && (
-            <select
-              aria-label={t('whatIf.group')}
-              value={group.staffGroupId}
-              onChange={({ target }) =>
-                void navigate({ search: (old) => ({ ...old, group: target.value }), replace: true })
-              }
-            >
-              {groups.map((it) => (
-                <option key={it.staffGroupId} value={it.staffGroupId}>
-                  {it.name}
-                </option>
-              ))}
-            </select>
-          )}
-        </div>
-      </div>
+      <GroupChoice
+        of={groups}
+        value={group}
+        pick={(id) => void navigate({ search: (old) => ({ ...old, group: id }), replace: true })}
+      />
       <h1>{t('whatIf.title')}</h1>
       <Late of={read} />
       {read.data && (

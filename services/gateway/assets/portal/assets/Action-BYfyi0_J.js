@@ -1,1 +1,0 @@
-export{t as Action}from"./Action-W8Bwovw0.js";

@@ -1,0 +1,1 @@
+export{n as EarlierState}from"./Corrections--BXxLS9Q.js";

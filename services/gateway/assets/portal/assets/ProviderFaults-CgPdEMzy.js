@@ -1,0 +1,1 @@
+export{t as default}from"./ProviderFaults-Du6uP5ng.js";

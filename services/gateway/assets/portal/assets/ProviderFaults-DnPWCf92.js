@@ -1,1 +1,0 @@
-export{t as default}from"./ProviderFaults-D2dxDi1U.js";

@@ -1,0 +1,1 @@
+export{t as SecretField}from"./SecretField-Dl776S_o.js";

@@ -1,1 +1,0 @@
-export{t as CompleteAsSpam,n as SplitMail}from"./threadActions-BVh3sySt.js";

@@ -1,0 +1,1 @@
+export{n as Transcript}from"./Transcript-B4djMHMn.js";

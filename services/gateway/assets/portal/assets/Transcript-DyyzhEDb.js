@@ -1,1 +1,0 @@
-export{n as Transcript}from"./Transcript-B_8CyfHe.js";

@@ -1,1 +1,0 @@
-import{N as e}from"./packages-CzhcXf9U.js";import{nt as t}from"./parts-BOj7bI_p.js";function n(){return e(t()).data?.notReadyReasons}export{n as t};

@@ -1,1 +1,0 @@
-export{a as signIn}from"./signIn-Dm8Nxg8O.js";

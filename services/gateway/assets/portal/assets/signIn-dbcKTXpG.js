@@ -1,0 +1,1 @@
+export{a as signIn}from"./signIn-B7iQVQRf.js";
