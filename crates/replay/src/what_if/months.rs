@@ -133,21 +133,22 @@ impl PlanPrices {
                     .push([on_queue * working + (1.0 - on_queue) * away, plain].map(|it| it / HOUR.0 as f64));
             }
             let first_rule = *by_rule.first().ok_or(PricingError::NoPay)?;
-            let (mut contract_ms, mut paid, mut hiring) = (0.0, 0.0, 0.0);
+            let (mut contract_ms, mut paid) = (0.0, 0.0);
             for hours in &pool.hours {
                 let [rate, plain] = rules
                     .iter()
                     .position(|it| it.name == hours.pay_rule)
                     .map_or(first_rule, |it| by_rule[it]);
                 (contract_ms, paid) = (contract_ms + hours.contract_ms, paid + hours.contract_ms * rate);
-                hiring += hours.training_ms * plain + f64::from(hours.hire_count) * month.hire_micros as f64;
+                let hiring =
+                    hours.training_ms * plain + f64::from(hours.hire_count) * month.hire_micros as f64;
+                for (company_id, share) in &hours.shares {
+                    let sum = sums.entry(company_id).or_default();
+                    *sum = (sum.0 + hours.contract_ms * rate * share, sum.1 + hiring * share);
+                }
             }
             let rate = if contract_ms > 0.0 { paid / contract_ms } else { first_rule[0] };
             rates.push(rate / on_queue);
-            for (company_id, share) in &pool.shares {
-                let sum = sums.entry(company_id).or_default();
-                *sum = (sum.0 + paid * share, sum.1 + hiring * share);
-            }
         }
         amounts.rates.push(rates);
         let money = |(company_id, (paid, hiring)): (&CompanyId, (f64, f64))| {

@@ -43,8 +43,6 @@ pub struct ExpectedPool {
     /// A sample of the instants at which they are on queue.
     pub instants: Vec<Timestamp>,
     pub hours: Vec<PaidHours>,
-    /// The companies' shares of their work, which add up to one.
-    pub shares: Vec<(CompanyId, f64)>,
 }
 
 /// The month of some agents with one pay rule.
@@ -56,4 +54,6 @@ pub struct PaidHours {
     pub training_ms: f64,
     /// The agents whose training begins in the month.
     pub hire_count: u32,
+    /// The companies' shares of their time, which add up to one. A company may have several.
+    pub shares: Vec<(CompanyId, f64)>,
 }

@@ -6,7 +6,7 @@ use jiff::civil::Date;
 use tokio::sync::OwnedSemaphorePermit;
 use tonic::Status;
 use trunkline_directory_rules::Directory;
-use trunkline_model::facts::{Contract, OverflowDirection, StaffGroup};
+use trunkline_model::facts::{Contract, OverflowDirection};
 use trunkline_model::vocabulary::{CompanyId, Millis, StaffGroupId, Timestamp};
 use trunkline_replay::what_if::{MonthMoney, MonthPrices, PlanAmounts, PlanPrices};
 use trunkline_workforce_api::v1 as api;
@@ -38,7 +38,7 @@ pub(super) async fn plan(
             let company = |it| directory.company(it, now).cloned().ok_or_else(unknown_company);
             let companies: Vec<_> =
                 headcount.company_ids().into_iter().map(company).collect::<Result<_, _>>()?;
-            let prices = priced.then(|| prices(directory, now, group, &headcount));
+            let prices = priced.then(|| prices(directory, now, &headcount));
             Ok((headcount, prices, companies))
         })
     })
@@ -73,25 +73,33 @@ fn read(it: api::HiringAssumptions) -> Result<HiringAssumptions, Status> {
     assumptions.fault().map_or(Ok(assumptions), |why| Err(invalid("MALFORMED_SCENARIO", why)))
 }
 
-fn prices(directory: &Directory, now: Timestamp, group: &StaffGroup, headcount: &Headcount) -> PlanPrices {
+fn prices(directory: &Directory, now: Timestamp, headcount: &Headcount) -> PlanPrices {
     let with_start = |contract: &Contract| {
         let starts = directory.contract_versions(&contract.contract_id).map(|it| it.effective_at);
         (contract.clone(), starts.min().unwrap_or(contract.effective_at))
     };
-    let month = |at: Timestamp| MonthPrices {
+    // A contract that begins late in a month has a part of it, and its fees that are due once.
+    let contracts = |company_id, instants: [Timestamp; 2]| {
+        instants
+            .iter()
+            .map(|at| directory.contract_at(company_id, *at))
+            .find(|it| !it.is_empty())
+            .unwrap_or_default()
+    };
+    let month = |instants @ [at, _]: [Timestamp; 2]| MonthPrices {
         pay_rules: directory.operator(at).map(|it| it.pay_rules.clone()).unwrap_or_default(),
         contracts: headcount
             .company_ids()
             .into_iter()
-            .flat_map(|it| directory.contract_at(it, at))
+            .flat_map(|it| contracts(it, instants))
             .map(with_start)
             .collect(),
     };
-    let outside = directory.queues(now).filter(|it| !group.queues.contains(&it.queue_id));
+    let outside = directory.queues(now).filter(|it| !headcount.has_queue(&it.queue_id));
     PlanPrices {
         time_zone: zone_name(directory, now),
         calendars: directory.calendars(now).map(|it| (it.calendar_id.clone(), it.clone())).collect(),
-        months: headcount.middles().map(month).collect(),
+        months: headcount.instants().map(month).collect(),
         partial: outside.map(|it| it.company_id.clone()).collect(),
     }
 }

@@ -4,7 +4,7 @@ use std::collections::BTreeMap;
 
 use jiff::civil::Date;
 
-use super::headcount::{Cohort, Headcount, PlanMonth, QueueSet};
+use super::headcount::{Cohort, CohortSize, Headcount, PlanMonth, QueueSet};
 use super::load::MonthLoad;
 use crate::forecast::add_days;
 
@@ -45,11 +45,11 @@ impl<'a> Supply<'a> {
         let present = |(nth, month): (usize, &PlanMonth)| {
             let days: f64 = month.dates().map(|it| assumptions.remaining(headcount.today, it)).sum();
             let of_cohort = |cohort: &Cohort| {
-                let (count, week_ms) = cohort.months[nth];
-                let contract_ms = week_ms.0 as f64 * days / 7.0;
+                let CohortSize { heads, week_ms, .. } = cohort.months[nth];
+                let contract_ms = week_ms * days / 7.0;
                 CohortMonth {
                     present_ms: contract_ms * assumptions.on_queue_share(),
-                    heads: f64::from(count) * days / f64::from(month.day_count),
+                    heads: heads * days / f64::from(month.day_count),
                     contract_ms,
                     ..CohortMonth::default()
                 }
@@ -62,17 +62,17 @@ impl<'a> Supply<'a> {
             let Some(start) = supply.start_for(month) else { continue };
             let skills = || headcount.skills.iter().zip(&load.skill_ms);
             for (skill, needed_ms) in skills() {
-                supply.hire(month, start, skill, needed_ms - supply.provided_ms(month, skill));
+                supply.hire(month, start, skill, needed_ms - supply.full_speed_ms(month, skill));
             }
             for (pool, it) in headcount.pools.iter().zip(&load.pools) {
                 let cover = |(skill, needed_ms): &(&QueueSet, &f64)| {
-                    supply.provided_ms(month, skill) / needed_ms.max(1.0)
+                    supply.full_speed_ms(month, skill) / needed_ms.max(1.0)
                 };
                 let thinnest = skills()
-                    .filter(|it| it.0.is_subset(pool))
+                    .filter(|it| it.0.is_subset(pool) && *it.1 > 0.0)
                     .min_by(|one, other| cover(one).total_cmp(&cover(other)));
                 if let Some((skill, _)) = thinnest {
-                    supply.hire(month, start, skill, it.needed_ms - supply.provided_ms(month, pool));
+                    supply.hire(month, start, skill, it.needed.peak_ms - supply.full_speed_ms(month, pool));
                 }
             }
         }
@@ -85,6 +85,13 @@ impl<'a> Supply<'a> {
         cohorts.filter(|it| it.0.serves_any(queues)).map(|it| it.1.provided_ms()).sum()
     }
 
+    /// The same without any ramp-up. Agents who were hired to make up for that would be spare when it ends.
+    fn full_speed_ms(&self, month: usize, queues: &QueueSet) -> f64 {
+        let cohorts = self.headcount.cohorts.iter().zip(&self.months[month]);
+        let contract_ms: f64 = cohorts.filter(|it| it.0.serves_any(queues)).map(|it| it.1.contract_ms).sum();
+        contract_ms * self.headcount.assumptions.on_queue_share()
+    }
+
     /// What a pool lacks as a whole, or its skills by themselves.
     pub fn missing_ms(&self, month: usize, load: &MonthLoad, pool: usize) -> f64 {
         let missing = |queues: &QueueSet, needed_ms: f64| {
@@ -92,10 +99,10 @@ impl<'a> Supply<'a> {
         };
         let queues = &self.headcount.pools[pool];
         let skills = self.headcount.skills.iter().zip(&load.skill_ms).filter(|it| it.0.is_subset(queues));
-        let whole = missing(queues, load.pools[pool].needed_ms);
+        let whole = missing(queues, load.pools[pool].needed.peak_ms);
         // Skills that are staffed together need less than their sum.
         let apart: f64 = skills.map(|(skill, needed_ms)| missing(skill, *needed_ms)).sum();
-        whole.max(apart.min(load.pools[pool].needed_ms))
+        whole.max(apart.min(load.pools[pool].needed.peak_ms))
     }
 
     /// The last Monday that has a class up to speed when a month begins, or else the first on which one can begin. `None` when
@@ -114,10 +121,9 @@ impl<'a> Supply<'a> {
     fn hire(&mut self, month: usize, start: Date, skill: &QueueSet, missing_ms: f64) {
         let (headcount, assumptions) = (self.headcount, &self.headcount.assumptions);
         let serving = headcount.cohorts.iter().enumerate().filter(|it| it.1.serves_any(skill));
-        let like = serving.max_by_key(|(_, it)| (it.months[month].0, it.queues.len()));
+        let like = serving.max_by_key(|(_, it)| (it.months[month].count, it.queues.len()));
         let Some((cohort, _)) = like.filter(|_| missing_ms > TOLERANCE_MS) else { return };
         let day_ms = headcount.week_ms.0 as f64 / 7.0;
-        // A late class is still slow in this month. More agents for that would be spare from the next one on.
         let trained_days: f64 =
             headcount.months[month].dates().map(|it| assumptions.hire_on(start, it).trained).sum();
         let count =

@@ -7,7 +7,7 @@ use jiff::civil::Date;
 use jiff::tz::TimeZone;
 use trunkline_directory_rules::Directory;
 use trunkline_model::facts::{Agent, Lending, Queue, StaffGroup};
-use trunkline_model::vocabulary::{CompanyId, Millis, Timestamp};
+use trunkline_model::vocabulary::{CompanyId, Millis, QueueId, Timestamp};
 
 use super::assumptions::HiringAssumptions;
 use crate::forecast::{StaffingRules, add_days, local_slot, midnight};
@@ -25,8 +25,12 @@ pub struct Headcount {
     pub(super) zone: TimeZone,
     pub(super) today: Date,
     pub(super) months: Vec<PlanMonth>,
-    pub(super) rules: StaffingRules,
+    /// What is defined in each month.
+    pub(super) definitions: Vec<MonthDefinitions>,
+    /// The queues that the group has in any month, as they are today.
     pub(super) queues: Vec<Queue>,
+    /// Those that a planned revision defines. They cannot have a forecast yet.
+    pub(super) later_queue_ids: BTreeSet<QueueId>,
     /// The agents of today. The need for chats goes by their capacity.
     pub(super) agents: Vec<(Agent, QueueSet)>,
     pub(super) cohorts: Vec<Cohort>,
@@ -34,7 +38,6 @@ pub struct Headcount {
     pub(super) skills: Vec<QueueSet>,
     /// The queues that are linked by agents. Two pools share none.
     pub(super) pools: Vec<QueueSet>,
-    pub(super) lendings: BTreeMap<CompanyId, Lending>,
     /// The weekly hours of an FTE.
     pub week_ms: Millis,
     /// The agents of today who can serve no queue.
@@ -47,14 +50,30 @@ pub(super) struct PlanMonth {
     pub day_count: i32,
 }
 
+pub(super) struct MonthDefinitions {
+    pub rules: StaffingRules,
+    /// `None` for a queue that the group does not have then.
+    pub queues: Vec<Option<Queue>>,
+    pub lendings: BTreeMap<CompanyId, Lending>,
+}
+
 /// The agents who serve the same queues, for the same team and pay.
 #[derive(Debug, Clone)]
 pub(super) struct Cohort {
     pub queues: QueueSet,
     pub team_company_id: Option<CompanyId>,
     pub pay_rule: String,
-    /// Their number and the sum of their weekly hours, by month and before attrition.
-    pub months: Vec<(u32, Millis)>,
+    pub months: Vec<CohortSize>,
+}
+
+/// A cohort in one month, before attrition.
+#[derive(Debug, Clone, Copy, Default)]
+pub(super) struct CohortSize {
+    pub count: u32,
+    /// Attrition is reckoned from today, so an agent who joins later counts as more than one here.
+    pub heads: f64,
+    /// The sum of their weekly hours, counted likewise.
+    pub week_ms: f64,
 }
 
 impl PlanMonth {
@@ -74,7 +93,7 @@ impl Cohort {
 }
 
 impl Headcount {
-    /// A month has the agents that are defined in its middle, so planned revisions count. Certifications are taken as renewed.
+    /// A month has the agents and queues that are defined in its middle, so planned revisions count. Certifications are taken as renewed.
     pub fn new(
         directory: &Directory,
         now: Timestamp,
@@ -87,20 +106,29 @@ impl Headcount {
         let months: Vec<PlanMonth> = firsts
             .map(|first_date| PlanMonth { first_date, day_count: first_date.days_in_month().into() })
             .collect();
-        let queues: Vec<Queue> = group_queues(directory, staff_group_id, now).into_iter().cloned().collect();
+        let middles = Vec::from_iter(months.iter().map(|it| it.middle(now, &zone)));
+        let (mut queues, mut later_queue_ids) = (Vec::<Queue>::new(), BTreeSet::new());
+        for Queue { queue_id, .. } in
+            middles.iter().flat_map(|at| group_queues(directory, staff_group_id, *at))
+        {
+            match directory.queue(queue_id, now) {
+                Some(queue) if queues.iter().all(|it| it.queue_id != *queue_id) => queues.push(queue.clone()),
+                Some(_) => {}
+                None => later_queue_ids.extend([queue_id.clone()]),
+            }
+        }
         let lending = |company_id: &CompanyId, at| directory.company(company_id, at)?.lending.as_ref();
         let members = |at: Timestamp| -> Vec<(&Agent, QueueSet)> {
-            let eligibility = Eligibility::new(directory, now, staff_group_id, at..at + Millis(1));
+            let eligibility = Eligibility::new(directory, at, staff_group_id, at..at + Millis(1));
+            let place = |queue: &Queue| queues.iter().position(|it| it.queue_id == queue.queue_id);
+            let places = Vec::from_iter(group_queues(directory, staff_group_id, at).into_iter().map(place));
             let served = |agent: &Agent| {
                 let team = agent.team_company_id.as_ref();
                 let borrowers = team.and_then(|it| lending(it, at)).map_or(&[][..], |it| &it.borrowers);
                 let allowed =
                     |it: &CompanyId| borrowers.is_empty() || team == Some(it) || borrowers.contains(it);
-                let skilled = eligibility.skilled(&agent.agent_id).zip(&queues).enumerate();
-                skilled
-                    .filter(|(_, (skilled, queue))| *skilled && allowed(&queue.company_id))
-                    .map(|it| it.0)
-                    .collect()
+                let skilled = eligibility.skilled(&agent.agent_id).zip(&places).filter(|it| it.0);
+                skilled.filter_map(|it| *it.1).filter(|it| allowed(&queues[*it].company_id)).collect()
             };
             directory.staff_group_agents(staff_group_id, at).into_iter().map(|it| (it, served(it))).collect()
         };
@@ -108,15 +136,18 @@ impl Headcount {
         let week_ms = Some(assumptions.week_ms).filter(|it| *it > Millis::ZERO);
         let week_ms = week_ms.unwrap_or_else(|| commonest_week(present.iter().map(|it| it.0)));
 
-        let mut counted = BTreeMap::new();
-        for (nth, month) in months.iter().enumerate() {
-            for (agent, served) in members(month.middle(now, &zone)).into_iter().filter(|it| !it.1.is_empty())
-            {
+        let (mut counted, mut joined) = (BTreeMap::new(), BTreeMap::new());
+        for (nth, (month, at)) in months.iter().zip(&middles).enumerate() {
+            for (agent, served) in members(*at).into_iter().filter(|it| !it.1.is_empty()) {
+                let weight = assumptions
+                    .remaining(today, *joined.entry(&agent.agent_id).or_insert(month.first_date))
+                    .recip();
                 let key = (served, agent.team_company_id.clone(), agent.pay_rule.clone());
-                let sums =
-                    &mut counted.entry(key).or_insert_with(|| vec![(0, Millis::ZERO); months.len()])[nth];
-                *sums =
-                    (sums.0 + 1, sums.1 + if agent.week_ms > Millis::ZERO { agent.week_ms } else { week_ms });
+                let size =
+                    &mut counted.entry(key).or_insert_with(|| vec![CohortSize::default(); months.len()])[nth];
+                let hours = if agent.week_ms > Millis::ZERO { agent.week_ms } else { week_ms };
+                (size.count, size.heads) = (size.count + 1, size.heads + weight);
+                size.week_ms += weight * hours.0 as f64;
             }
         }
         let cohort = |((queues, team_company_id, pay_rule), months)| Cohort {
@@ -132,19 +163,28 @@ impl Headcount {
             if !cohorts.iter().any(|it| it.serves_any(skill)) {
                 cohorts.push(cohort((
                     (skill.clone(), None, String::new()),
-                    vec![(0, Millis::ZERO); months.len()],
+                    vec![CohortSize::default(); months.len()],
                 )));
             }
         }
-        let lendings = queues
-            .iter()
-            .filter_map(|it| Some((it.company_id.clone(), Lending::clone(lending(&it.company_id, now)?))));
+        let definitions = middles.iter().map(|at| {
+            let own = group_queues(directory, staff_group_id, *at);
+            let then = |queue: &Queue| own.iter().find(|it| it.queue_id == queue.queue_id).copied().cloned();
+            let lendings = own
+                .iter()
+                .filter_map(|it| Some((it.company_id.clone(), lending(&it.company_id, *at)?.clone())));
+            MonthDefinitions {
+                rules: StaffingRules::of(directory.staff_group(staff_group_id, *at).unwrap_or(group)),
+                queues: queues.iter().map(then).collect(),
+                lendings: lendings.collect(),
+            }
+        });
         Self {
-            lendings: lendings.collect(),
+            definitions: definitions.collect(),
+            later_queue_ids,
             unskilled_count: present.iter().filter(|it| it.1.is_empty()).count() as u32,
             agents: present.into_iter().map(|(agent, served)| (agent.clone(), served)).collect(),
             pools: pools(&cohorts),
-            rules: StaffingRules::of(group),
             assumptions,
             now,
             zone,
@@ -162,9 +202,14 @@ impl Headcount {
         (self.today.first_of_month(), self.months.iter().map(|it| it.day_count).sum())
     }
 
-    /// The instant whose definitions stand for each month.
-    pub fn middles(&self) -> impl Iterator<Item = Timestamp> {
-        self.months.iter().map(|it| it.middle(self.now, &self.zone))
+    /// The instant whose definitions stand for each month, and its last one.
+    pub fn instants(&self) -> impl Iterator<Item = [Timestamp; 2]> {
+        let last = |it: &PlanMonth| midnight(add_days(it.first_date, it.day_count), &self.zone) - Millis(1);
+        self.months.iter().map(move |it| [it.middle(self.now, &self.zone), last(it)])
+    }
+
+    pub fn has_queue(&self, queue_id: &QueueId) -> bool {
+        self.queues.iter().any(|it| it.queue_id == *queue_id)
     }
 
     pub fn company_ids(&self) -> BTreeSet<&CompanyId> {

@@ -24,7 +24,7 @@ const GOLDEN_RATIO: f64 = 0.618_033_988_749_895;
 
 pub(super) struct MonthLoad {
     pub queues: Vec<QueueMonth>,
-    /// The time on queue that each skill needs by itself.
+    /// What each skill needs by itself, at the rate of its busiest week.
     pub skill_ms: Vec<f64>,
     pub pools: Vec<PoolMonth>,
     pub peak_count: u32,
@@ -33,6 +33,8 @@ pub(super) struct MonthLoad {
 }
 
 pub(super) struct QueueMonth {
+    /// The staff group has the queue in the month.
+    pub defined: bool,
     pub forecast: bool,
     pub seasonal: bool,
     /// The contacts that the queue takes.
@@ -56,8 +58,30 @@ pub(super) struct SampledContact {
     pub at_once: u32,
 }
 
+/// Time on queue in a month.
+#[derive(Debug, Clone, Copy, Default)]
+pub(super) struct NeededTime {
+    pub sum_ms: f64,
+    /// What it would be if all weeks were like the busiest. Contract hours are weekly, so this decides the agents.
+    pub peak_ms: f64,
+}
+
+impl std::ops::Add for NeededTime {
+    type Output = Self;
+    fn add(self, other: Self) -> Self {
+        Self { sum_ms: self.sum_ms + other.sum_ms, peak_ms: self.peak_ms + other.peak_ms }
+    }
+}
+
+impl std::ops::Sub for NeededTime {
+    type Output = Self;
+    fn sub(self, other: Self) -> Self {
+        Self { sum_ms: self.sum_ms - other.sum_ms, peak_ms: self.peak_ms - other.peak_ms }
+    }
+}
+
 pub(super) struct PoolMonth {
-    pub needed_ms: f64,
+    pub needed: NeededTime,
     /// A sample of the instants at which its agents are needed.
     pub instants: Vec<Timestamp>,
 }
@@ -70,6 +94,8 @@ pub(super) struct MonthNeeds<'a> {
     work: Vec<StaffedQueue>,
     /// The quarter-hours of the month, among those with the days around it whose backlog reaches into it.
     within: Range<usize>,
+    /// The first of them on each day, and their end.
+    day_starts: Vec<usize>,
     known: RefCell<BTreeMap<QueueSet, Rc<[u32]>>>,
 }
 
@@ -108,17 +134,33 @@ fn month_load(
     let no_history = QueueSeries::default();
     let series =
         |queue: &Queue| companies[&queue.company_id].1.queues.get(&queue.queue_id).unwrap_or(&no_history);
-    let staffed = |nth: usize, queue: &Queue| {
+    let defined = &headcount.definitions[month].queues;
+    let staffed = |nth: usize, with_centre: bool| {
+        let mut queue = defined[nth].as_ref().unwrap_or(&headcount.queues[nth]).clone();
+        queue.client_centre.take_if(|_| !with_centre);
         let agents = Vec::from_iter(headcount.agents.iter().filter(|it| it.1.contains(&nth)).map(|it| &it.0));
-        let company = &companies[&queue.company_id].0;
-        let mut work = StaffedQueue::new(company, queue, series(queue), &days[&queue.company_id], &agents);
-        work.volume.iter_mut().for_each(|it| *it *= growth);
+        let (company_id, factor) =
+            (&headcount.queues[nth].company_id, if defined[nth].is_some() { growth } else { 0.0 });
+        let mut work = StaffedQueue::new(
+            &companies[company_id].0,
+            &queue,
+            series(&headcount.queues[nth]),
+            &days[company_id],
+            &agents,
+        );
+        work.volume.iter_mut().for_each(|it| *it *= factor);
         work
     };
-    let queues = headcount.queues.iter().enumerate();
-    let whole = queues.clone().map(|(nth, it)| staffed(nth, &Queue { client_centre: None, ..it.clone() }));
-    let work = queues.clone().map(|(nth, it)| staffed(nth, it)).chain(whole).collect();
-    let needs = MonthNeeds { headcount, month, work, within: within.clone(), known: RefCell::default() };
+    let work = [true, false].into_iter().flat_map(|it| (0..defined.len()).map(move |nth| (nth, it)));
+    let needs = MonthNeeds {
+        headcount,
+        month,
+        work: work.map(|(nth, with_centre)| staffed(nth, with_centre)).collect(),
+        within: within.clone(),
+        day_starts: (0..=period.day_count).map(|it| place(it) - within.start).collect(),
+        known: RefCell::default(),
+    };
+    let pools = headcount.pools.iter().map(|it| needs.counts(it, None)).collect::<Result<Vec<_>, _>>()?;
 
     let queue_month = |(nth, queue): (usize, &Queue)| {
         let (taken, whole) = (&needs.work[nth], &needs.work[headcount.queues.len() + nth]);
@@ -129,22 +171,31 @@ fn month_load(
                 .map_or_else(|| vec![0.0; day.quarters.len()], |it| it.handle_ms.clone())
         };
         let handle_ms = Vec::from_iter(all_days.iter().flat_map(of_day));
+        let agent_counts = headcount.pools.iter().zip(&pools).find(|it| it.0.contains(&nth)).map(|it| it.1);
         let contacts = |volume: &[f64]| {
             let contact = |(quarter, offset): (usize, Millis)| {
+                let agent_count = agent_counts.map_or(1, |it| it[quarter].max(1));
                 let quarter = within.start + quarter;
-                let at_once = (handle_ms[quarter] / taken.work_ms[quarter].max(1.0)).round().max(1.0) as u32;
+                // An agent has several chats only where there are more of them than agents.
+                let erlangs = taken.volume[quarter] * handle_ms[quarter] / QUARTER_HOUR.0 as f64;
+                let capacity = handle_ms[quarter] / taken.work_ms[quarter].max(1.0);
+                let at_once = (erlangs / f64::from(agent_count)).min(capacity).round().max(1.0) as u32;
                 SampledContact { at: starts[quarter] + offset, handle_ms: handle_ms[quarter], at_once }
             };
             (volume.iter().sum(), sample(volume).map(contact).collect())
         };
         // Without a number, the calls that the queue does not take just end.
-        let answered = queue.client_centre.as_deref().is_some_and(|it| it.number.is_some());
+        let answered = defined[nth]
+            .as_ref()
+            .and_then(|it| it.client_centre.as_deref())
+            .is_some_and(|it| it.number.is_some());
         let (taken_count, taken_sample) = contacts(&taken.volume[within.clone()]);
         let (handed_count, handed) =
             contacts(&Vec::from_iter(within.clone().map(|it| whole.volume[it] - taken.volume[it])));
         let own_days = all_days[BACKLOG_DAY_COUNT as usize..][..period.day_count as usize].iter();
         let forecasts = Vec::from_iter(own_days.filter_map(|it| it.queues.get(&queue.queue_id)));
         QueueMonth {
+            defined: defined[nth].is_some(),
             forecast: !forecasts.is_empty(),
             seasonal: forecasts.iter().any(|it| it.season.is_some()),
             work_ms: within.clone().map(|it| taken.volume[it] * taken.work_ms[it]).sum(),
@@ -155,24 +206,23 @@ fn month_load(
             handed_count,
         }
     };
-    let queues: Vec<QueueMonth> = queues.map(queue_month).collect();
-    let pools = headcount.pools.iter().map(|it| needs.counts(it)).collect::<Result<Vec<_>, _>>()?;
+    let queues = headcount.queues.iter().enumerate().map(queue_month).collect();
     let pool_month = |counts: &Vec<u32>| {
         let weights = Vec::from_iter(counts.iter().copied().map(f64::from));
         let instants = sample(&weights).map(|(quarter, offset)| starts[within.start + quarter] + offset);
-        PoolMonth { needed_ms: time_of(counts), instants: instants.collect() }
+        PoolMonth { needed: needs.time_of(counts), instants: instants.collect() }
     };
     Ok(MonthLoad {
-        skill_ms: headcount.skills.iter().map(|it| needs.needed_ms(it)).collect::<Result<_, _>>()?,
+        skill_ms: headcount
+            .skills
+            .iter()
+            .map(|it| needs.needed(it).map(|it| it.peak_ms))
+            .collect::<Result<_, _>>()?,
         peak_count: (0..within.len()).map(|nth| pools.iter().map(|it| it[nth]).sum()).max().unwrap_or(0),
         pools: pools.iter().map(pool_month).collect(),
         savings: sharing::savings(&needs)?,
         queues,
     })
-}
-
-fn time_of(counts: &[u32]) -> f64 {
-    counts.iter().copied().map(f64::from).sum::<f64>() * QUARTER_HOUR.0 as f64
 }
 
 /// Quarter-hours, each as often as its weight says, with an offset into it. Each stands for an equal share of the whole.
@@ -194,46 +244,60 @@ fn sample(weights: &[f64]) -> impl Iterator<Item = (usize, Millis)> {
 
 impl MonthNeeds<'_> {
     /// The time on queue that some queues need together.
-    pub fn needed_ms(&self, queues: &QueueSet) -> Result<f64, StaffingError> {
-        Ok(time_of(&self.counts(queues)?))
+    pub fn needed(&self, queues: &QueueSet) -> Result<NeededTime, StaffingError> {
+        Ok(self.time_of(&self.counts(queues, None)?))
     }
 
     /// The same if the queue `whole` also took the calls of its client's centre.
-    pub fn needed_ms_without_centre(&self, queues: &QueueSet, whole: usize) -> Result<f64, StaffingError> {
-        Ok(time_of(&self.lending_counts(queues, Some(whole))?))
+    pub fn needed_without_centre(
+        &self,
+        queues: &QueueSet,
+        whole: usize,
+    ) -> Result<NeededTime, StaffingError> {
+        Ok(self.time_of(&self.counts(queues, Some(whole))?))
     }
 
-    fn counts(&self, queues: &QueueSet) -> Result<Vec<u32>, StaffingError> {
-        self.lending_counts(queues, None)
+    fn time_of(&self, counts: &[u32]) -> NeededTime {
+        let time = |from: usize, to: usize| {
+            counts[from..to].iter().copied().map(f64::from).sum::<f64>() * QUARTER_HOUR.0 as f64
+        };
+        let week_ms = self.day_starts.windows(8).map(|it| time(it[0], it[7])).fold(0.0, f64::max);
+        NeededTime {
+            sum_ms: time(0, counts.len()),
+            peak_ms: week_ms * (self.day_starts.len() - 1) as f64 / 7.0,
+        }
     }
 
     /// The agents of each quarter-hour. A lender keeps some free, and lends only those with the borrowers' skills, so lending
     /// saves less than one team for all would.
-    fn lending_counts(&self, queues: &QueueSet, whole: Option<usize>) -> Result<Vec<u32>, StaffingError> {
+    fn counts(&self, queues: &QueueSet, whole: Option<usize>) -> Result<Vec<u32>, StaffingError> {
         let (headcount, pooled) = (self.headcount, self.pooled(queues, whole)?);
-        let (mut apart, mut kept_free) = (vec![0; pooled.len()], vec![0; pooled.len()]);
-        let (mut others, mut lendable_count) = (queues.clone(), 0);
+        let (mut lenders, mut others, mut lendable_count) = (Vec::new(), queues.clone(), 0);
         for (company_id, own) in headcount.by_company(queues) {
-            let Some(count) = headcount
-                .lendable(company_id, queues)
-                .map(|it| it.1.months[self.month].0)
-                .reduce(u32::saturating_add)
-            else {
-                continue;
-            };
-            let free_count = headcount.lendings.get(company_id).map_or(0, |it| it.free_agent_count);
-            for (nth, needed) in self.pooled(&own, whole)?.iter().enumerate().filter(|it| *it.1 > 0) {
-                (apart[nth], kept_free[nth]) = (apart[nth] + needed, kept_free[nth] + free_count);
-            }
+            let counts = headcount.lendable(company_id, queues).map(|it| it.1.months[self.month].count);
+            let Some(count) = counts.reduce(u32::saturating_add) else { continue };
+            let rule = headcount.definitions[self.month].lendings.get(company_id);
+            lenders.push((company_id, self.pooled(&own, whole)?, rule.map_or(0, |it| it.free_agent_count)));
             (others, lendable_count) = (&others - &own, lendable_count + count);
         }
-        if others.len() == queues.len() {
+        if lenders.is_empty() {
             return Ok(pooled.to_vec());
         }
+        // Separate teams keep no agent free, but the borrowers can do without the lenders only as far as they have agents.
+        let own_agents = headcount.cohorts.iter().filter(|cohort| {
+            cohort.serves_any(&others)
+                && lenders.iter().all(|it| cohort.team_company_id.as_ref() != Some(it.0))
+        });
+        let week_ms = own_agents.map(|it| it.months[self.month].week_ms).sum::<f64>()
+            * headcount.assumptions.on_queue_share();
         let others = self.pooled(&others, whole)?;
+        let needed_ms = self.time_of(&others).peak_ms * 7.0 / (self.day_starts.len() - 1) as f64;
+        let dependence = if needed_ms > week_ms { 1.0 - week_ms / needed_ms } else { 0.0 };
         let count = |nth: usize| {
-            let apart = apart[nth] + others[nth];
-            (pooled[nth] + kept_free[nth]).max(apart.saturating_sub(lendable_count)).min(apart)
+            let apart = others[nth] + lenders.iter().map(|it| it.1[nth]).sum::<u32>();
+            let kept_free: u32 = lenders.iter().filter(|it| it.1[nth] < apart).map(|it| it.2).sum();
+            let together = (pooled[nth] + kept_free).max(apart.saturating_sub(lendable_count));
+            together.min(apart) + (f64::from(together.saturating_sub(apart)) * dependence).round() as u32
         };
         Ok((0..pooled.len()).map(count).collect())
     }
@@ -246,7 +310,7 @@ impl MonthNeeds<'_> {
             return Ok(Rc::clone(known));
         }
         let work = Vec::from_iter(places.iter().map(|it| &self.work[*it]));
-        let needs = self.headcount.rules.need_of(&work, self.work[0].volume.len())?;
+        let needs = self.headcount.definitions[self.month].rules.need_of(&work, self.work[0].volume.len())?;
         let counts: Rc<[u32]> = needs[self.within.clone()].iter().map(|it| it.agent_count).collect();
         self.known.borrow_mut().insert(places, Rc::clone(&counts));
         Ok(counts)

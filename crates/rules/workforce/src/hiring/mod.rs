@@ -26,7 +26,7 @@ use trunkline_reporting_rules::StaffingError;
 pub use self::assumptions::HiringAssumptions;
 use self::classes::Supply;
 pub use self::headcount::Headcount;
-use self::load::MonthLoad;
+use self::load::{MonthLoad, NeededTime};
 pub use self::sharing::{Arrangement, ArrangementKind, ArrangementMonth, LenderRisk};
 use crate::forecast::CompanyForecaster;
 
@@ -47,6 +47,7 @@ pub struct HiringMonth {
     pub contacts: BTreeMap<CompanyId, f64>,
     /// The time on queue.
     pub needed_ms: Millis,
+    /// For the busiest week.
     pub needed: f64,
     /// The agents who are defined, after attrition.
     pub present: f64,
@@ -90,13 +91,13 @@ impl<'a> HiringPlan<'a> {
             for (queue, it) in headcount.queues.iter().zip(&load.queues) {
                 *contacts.entry(queue.company_id.clone()).or_default() += it.taken_count;
             }
-            let needed_ms: f64 = load.pools.iter().map(|it| it.needed_ms).sum();
+            let needed = load.pools.iter().fold(NeededTime::default(), |sum, it| sum + it.needed);
             let cohorts = &supply.months[nth];
             HiringMonth {
                 first_date: period.first_date,
                 contacts,
-                needed_ms: Millis(needed_ms as i64),
-                needed: needed_ms / fte_ms,
+                needed_ms: Millis(needed.sum_ms as i64),
+                needed: needed.peak_ms / fte_ms,
                 present: cohorts.iter().map(|it| it.present_ms).sum::<f64>() / fte_ms,
                 hired: cohorts.iter().map(|it| it.hired_ms).sum::<f64>() / fte_ms,
                 missing: (0..load.pools.len()).map(|pool| supply.missing_ms(nth, load, pool)).sum::<f64>()
@@ -128,7 +129,7 @@ impl<'a> HiringPlan<'a> {
 
     /// The queues that lack a forecast in some month.
     pub fn unforecast_queue_ids(&self) -> BTreeSet<&QueueId> {
-        self.queue_ids(|it| !it.forecast)
+        self.queue_ids(|it| !it.forecast).into_iter().chain(&self.headcount.later_queue_ids).collect()
     }
 
     /// The queues whose forecast has no yearly season.
@@ -143,6 +144,6 @@ impl<'a> HiringPlan<'a> {
 
     fn queue_ids(&self, wanted: impl Fn(&load::QueueMonth) -> bool) -> BTreeSet<&QueueId> {
         let months = self.loads.iter().flat_map(|it| it.queues.iter().zip(&self.headcount.queues));
-        months.filter(|(month, _)| wanted(month)).map(|(_, queue)| &queue.queue_id).collect()
+        months.filter(|(month, _)| month.defined && wanted(month)).map(|(_, queue)| &queue.queue_id).collect()
     }
 }

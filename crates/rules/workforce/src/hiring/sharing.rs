@@ -9,7 +9,7 @@ use trunkline_reporting_rules::StaffingError;
 use super::HiringPlan;
 use super::classes::{CohortMonth, TOLERANCE_MS};
 use super::headcount::{Cohort, Headcount, QueueSet};
-use super::load::MonthNeeds;
+use super::load::{MonthNeeds, NeededTime};
 
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub enum ArrangementKind {
@@ -55,9 +55,9 @@ pub enum LenderRisk {
 /// An arrangement in one month, before any agents are counted.
 #[derive(Debug, Clone, Copy)]
 pub(super) struct Saving {
-    saved_ms: f64,
+    saved: NeededTime,
     /// What the overflow from a client adds, or what the lender needs by itself.
-    own_ms: f64,
+    own: NeededTime,
 }
 
 /// Each arrangement with the index of its pool, and its own queues.
@@ -65,7 +65,11 @@ fn arrangements(headcount: &Headcount) -> Vec<(ArrangementKind, usize, QueueSet)
     let mut found = Vec::new();
     for (nth, pool) in headcount.pools.iter().enumerate() {
         for (place, queue) in pool.iter().map(|it| (*it, &headcount.queues[*it])) {
-            let Some(direction) = queue.client_centre.as_ref().map(|it| it.direction) else { continue };
+            let mut centres = headcount
+                .definitions
+                .iter()
+                .filter_map(|it| it.queues[place].as_ref()?.client_centre.as_ref());
+            let Some(direction) = centres.next().map(|it| it.direction) else { continue };
             let (company_id, queue_id) = (queue.company_id.clone(), queue.queue_id.clone());
             found.push((ArrangementKind::Overflow { company_id, queue_id, direction }, nth, [place].into()));
         }
@@ -74,7 +78,7 @@ fn arrangements(headcount: &Headcount) -> Vec<(ArrangementKind, usize, QueueSet)
             let served = headcount.lendable(lender_id, pool).flat_map(|it| companies_of(it.1));
             let borrower_ids = BTreeSet::from_iter(served.filter(|it| it != lender_id));
             if !borrower_ids.is_empty() {
-                let guarded = headcount.lendings.contains_key(lender_id);
+                let guarded = headcount.definitions[0].lendings.contains_key(lender_id);
                 found.push((
                     ArrangementKind::Lending { lender_id: lender_id.clone(), borrower_ids, guarded },
                     nth,
@@ -102,23 +106,28 @@ pub(super) fn savings(needs: &MonthNeeds<'_>) -> Result<Vec<Saving>, StaffingErr
     let headcount = needs.headcount;
     let saving = |(kind, pool, own): (ArrangementKind, usize, QueueSet)| {
         let pool = &headcount.pools[pool];
-        let together_ms = needs.needed_ms(pool)?;
+        let (together, none) = (needs.needed(pool)?, NeededTime::default());
         Ok(match kind {
             ArrangementKind::Overflow { direction: OverflowDirection::ToClient, .. } => {
-                let whole = own.iter().map(|it| needs.needed_ms_without_centre(pool, *it));
-                Saving { saved_ms: whole.sum::<Result<f64, _>>()? - together_ms, own_ms: 0.0 }
+                let whole = own
+                    .iter()
+                    .try_fold(none, |sum, it| needs.needed_without_centre(pool, *it).map(|it| sum + it))?;
+                Saving { saved: whole - together, own: none }
             }
             ArrangementKind::Overflow { .. } => {
-                let added_ms = together_ms - needs.needed_ms(&(pool - &own))?;
-                Saving { saved_ms: needs.needed_ms(&own)? - added_ms, own_ms: added_ms }
+                let added = together - needs.needed(&(pool - &own))?;
+                Saving { saved: needs.needed(&own)? - added, own: added }
             }
             ArrangementKind::Lending { .. } => {
-                let own_ms = needs.needed_ms(&own)?;
-                Saving { saved_ms: own_ms + needs.needed_ms(&(pool - &own))? - together_ms, own_ms }
+                let alone = needs.needed(&own)?;
+                Saving { saved: alone + needs.needed(&(pool - &own))? - together, own: alone }
             }
             ArrangementKind::CommonAgents { .. } => {
-                let apart = headcount.by_company(&own).into_values().map(|it| needs.needed_ms(&it));
-                Saving { saved_ms: apart.sum::<Result<f64, _>>()? - needs.needed_ms(&own)?, own_ms: 0.0 }
+                let apart = headcount
+                    .by_company(&own)
+                    .values()
+                    .try_fold(none, |sum, it| needs.needed(it).map(|it| sum + it))?;
+                Saving { saved: apart - needs.needed(&own)?, own: none }
             }
         })
     };
@@ -137,8 +146,8 @@ impl HiringPlan<'_> {
         let headcount = self.headcount;
         let arrangement = |(nth, (kind, pool, own)): (usize, (ArrangementKind, usize, QueueSet))| {
             let month = |month: usize| {
-                let (load, Saving { saved_ms, own_ms }) =
-                    (&self.loads[month], self.loads[month].savings[nth]);
+                let (load, saving) = (&self.loads[month], self.loads[month].savings[nth]);
+                let saved_ms = self.possible_ms(&kind, (pool, &own), month, saving.saved.sum_ms);
                 let saved = saved_ms / headcount.fte_ms(&headcount.months[month]);
                 let mut found = ArrangementMonth {
                     saved_ms: Millis(saved_ms as i64),
@@ -152,11 +161,11 @@ impl HiringPlan<'_> {
                     }
                     ArrangementKind::Overflow { .. } => {
                         (found.contact_count, found.needed_ms) =
-                            (queues.map(|it| it.taken_count).sum(), Millis(own_ms as i64));
+                            (queues.map(|it| it.taken_count).sum(), Millis(saving.own.sum_ms as i64));
                     }
                     ArrangementKind::Lending { lender_id, .. } => {
                         let time =
-                            |provided| self.lender_time(lender_id, (pool, &own), (month, own_ms), provided);
+                            |provided| self.lender_time(lender_id, (pool, &own), (month, saving), provided);
                         let (planned, unhired) = (time(CohortMonth::provided_ms), time(|it| it.present_ms));
                         (found.needed_ms, found.spare_ms) =
                             (Millis(planned.lent_ms as i64), Millis(planned.spare_ms as i64));
@@ -175,28 +184,76 @@ impl HiringPlan<'_> {
         arrangements(headcount).into_iter().enumerate().map(arrangement).collect()
     }
 
-    /// The lender lends what the pool's other agents lack, and gets what they have to spare, as far as the skills allow.
+    /// Shared agents save no more time than they work. What common agents save is not also due to lending.
+    fn possible_ms(
+        &self,
+        kind: &ArrangementKind,
+        (pool, own): (usize, &QueueSet),
+        month: usize,
+        saved_ms: f64,
+    ) -> f64 {
+        let (headcount, supply) = (self.headcount, &self.supply.months[month]);
+        let common = headcount
+            .cohorts
+            .iter()
+            .zip(supply)
+            .filter(|it| it.0.team_company_id.is_none() && it.0.serves_any(own));
+        match kind {
+            ArrangementKind::Overflow { .. } => saved_ms,
+            ArrangementKind::CommonAgents { .. } => {
+                // An agent for three companies can stand in for a spare one in two of them.
+                let shared = common.map(|(it, time)| {
+                    time.provided_ms() * (headcount.by_company(&it.queues).len() - 1) as f64
+                });
+                saved_ms.min(shared.sum())
+            }
+            ArrangementKind::Lending { lender_id, .. } => {
+                let common_ms: f64 =
+                    common.filter(|it| !it.0.queues.is_subset(own)).map(|it| it.1.provided_ms()).sum();
+                let lendable = headcount
+                    .lendable(lender_id, &headcount.pools[pool])
+                    .map(|it| supply[it.0].provided_ms());
+                saved_ms.min(common_ms + lendable.sum::<f64>()) - saved_ms.clamp(0.0, common_ms)
+            }
+        }
+    }
+
+    /// The lender lends what the others lack, and gets what they have to spare, as far as the skills allow. All is at the rate
+    /// of the busiest week.
     fn lender_time(
         &self,
         lender_id: &CompanyId,
         (pool, own): (usize, &QueueSet),
-        (month, own_ms): (usize, f64),
+        (month, saving): (usize, Saving),
         provided: fn(&CohortMonth) -> f64,
     ) -> LenderTime {
-        let (headcount, supply) = (self.headcount, &self.supply.months[month]);
-        let queues = &headcount.pools[pool];
+        let (headcount, load, supply) = (self.headcount, &self.loads[month], &self.supply.months[month]);
+        let (queues, own_ms, saved_ms) = (&headcount.pools[pool], saving.own.peak_ms, saving.saved.peak_ms);
         let sum = |in_team: bool, served: &QueueSet| -> f64 {
             let wanted = |it: &Cohort| {
                 (it.team_company_id.as_ref() == Some(lender_id)) == in_team && it.serves_any(served)
             };
             headcount.cohorts.iter().zip(supply).filter(|it| wanted(it.0)).map(|it| provided(it.1)).sum()
         };
+        let skills = || headcount.skills.iter().zip(&load.skill_ms);
         let lendable_ms: f64 = headcount.lendable(lender_id, queues).map(|it| provided(&supply[it.0])).sum();
         let others_ms = sum(false, queues) + sum(true, queues) - sum(true, own);
-        let lacking_ms = self.loads[month].pools[pool].needed_ms - own_ms - others_ms;
-        let (lent_ms, borrowed_ms) =
-            (lacking_ms.clamp(0.0, lendable_ms), (-lacking_ms).clamp(0.0, sum(false, own)));
-        let spare_ms = sum(true, own) - own_ms;
-        LenderTime { spare_ms, lent_ms, at_risk: spare_ms + borrowed_ms - lent_ms < -TOLERANCE_MS }
+        let lacking_ms = load.pools[pool].needed.peak_ms - own_ms - others_ms;
+        let borrowers = skills().filter(|it| it.0.is_disjoint(own) && sum(true, it.0) > 0.0);
+        let alone_ms = borrowers
+            .map(|(skill, needed_ms)| needed_ms - sum(false, skill))
+            .fold(lacking_ms + saved_ms, f64::max);
+        // The saving is agents that the lender keeps for its own peaks. Without a rule the borrowers take these too.
+        let guarded = headcount.definitions[month].lendings.contains_key(lender_id);
+        let lent_ms = (alone_ms - if guarded { saved_ms } else { 0.0 }).clamp(0.0, lendable_ms);
+        let (spare_ms, borrowed_ms) = (sum(true, own) - own_ms, (-lacking_ms).clamp(0.0, sum(false, own)));
+        let short = |(skill, needed_ms): (&QueueSet, &f64)| {
+            skill.is_subset(own) && needed_ms - sum(true, skill) - sum(false, skill) > TOLERANCE_MS
+        };
+        LenderTime {
+            spare_ms,
+            lent_ms,
+            at_risk: lent_ms - spare_ms - borrowed_ms > TOLERANCE_MS || skills().any(short),
+        }
     }
 }

@@ -1,15 +1,20 @@
 //! The work and the paid hours of a plan's months, for pricing.
 
+use std::collections::BTreeMap;
+
 use trunkline_model::facts::{Activity, WorkSpan};
 use trunkline_model::vocabulary::{Channel, CompanyId, Millis, Timestamp};
 use trunkline_work::expected::{ExpectedKind, ExpectedMonth, ExpectedPool, ExpectedWork, PaidHours};
 
 use super::HiringPlan;
-use super::headcount::QueueSet;
+use super::classes::CohortMonth;
+use super::headcount::{Cohort, QueueSet};
 use super::load::{PoolMonth, SampledContact};
 use crate::forecast::{add_days, midnight};
 
 const HOUR: Millis = Millis::from_secs(3_600);
+/// It is added to work and hours, so that shares of none are equal.
+const LEAST_MS: f64 = 1e-3;
 
 impl HiringPlan<'_> {
     /// Each month is made when it is asked for, because its sample is large.
@@ -34,19 +39,46 @@ impl HiringPlan<'_> {
     }
 
     fn pool(&self, month: usize, queues: &QueueSet, pool: &PoolMonth) -> ExpectedPool {
-        let cohorts = self.headcount.cohorts.iter().zip(&self.supply.months[month]);
-        let hours = cohorts.filter(|it| it.0.serves_any(queues)).map(|(cohort, it)| PaidHours {
-            pay_rule: cohort.pay_rule.clone(),
-            contract_ms: it.contract_ms,
-            training_ms: it.training_ms,
-            hire_count: it.hire_count,
-        });
-        // A pool without work is divided evenly among its queues.
-        let work = |queue: &usize| self.loads[month].queues[*queue].work_ms + 1e-3;
-        let whole: f64 = queues.iter().map(work).sum();
-        let shares =
-            queues.iter().map(|it| (self.headcount.queues[*it].company_id.clone(), work(it) / whole));
-        ExpectedPool { instants: pool.instants.clone(), hours: hours.collect(), shares: shares.collect() }
+        let headcount = self.headcount;
+        let mut cohorts = Vec::from_iter(
+            headcount.cohorts.iter().zip(&self.supply.months[month]).filter(|it| it.0.serves_any(queues)),
+        );
+        // The agents with the least choice take their part of the work first, and a team that of its own company.
+        cohorts.sort_by_key(|it| it.0.queues.len());
+        let hours = |it: &CohortMonth| it.contract_ms + it.training_ms + LEAST_MS;
+        let work = |queue: &usize| self.loads[month].queues[*queue].work_ms + LEAST_MS;
+        let scale = cohorts.iter().map(|it| hours(it.1)).sum::<f64>() / queues.iter().map(work).sum::<f64>();
+        let mut left = BTreeMap::from_iter(queues.iter().map(|it| (*it, work(it) * scale)));
+        let paid = |(cohort, time): (&Cohort, &CohortMonth)| {
+            let company = |queue: &usize| &headcount.queues[*queue].company_id;
+            let own = QueueSet::from_iter(
+                cohort
+                    .queues
+                    .iter()
+                    .copied()
+                    .filter(|it| cohort.team_company_id.as_ref() == Some(company(it))),
+            );
+            let (mut shares, mut rest) = (Vec::new(), hours(time));
+            for served in [&own, &cohort.queues] {
+                let open: f64 = served.iter().map(|it| left[it]).sum();
+                let part = (rest / open.max(LEAST_MS)).min(1.0);
+                for (queue, left) in left.iter_mut().filter(|it| served.contains(it.0)) {
+                    shares.push((company(queue).clone(), *left * part / hours(time)));
+                    (rest, *left) = (rest - *left * part, *left * (1.0 - part));
+                }
+            }
+            let idle = if own.is_empty() { &cohort.queues } else { &own };
+            let whole: f64 = idle.iter().map(work).sum();
+            shares.extend(idle.iter().map(|it| (company(it).clone(), rest / hours(time) * work(it) / whole)));
+            PaidHours {
+                pay_rule: cohort.pay_rule.clone(),
+                contract_ms: time.contract_ms,
+                training_ms: time.training_ms,
+                hire_count: time.hire_count,
+                shares,
+            }
+        };
+        ExpectedPool { instants: pool.instants.clone(), hours: cohorts.into_iter().map(paid).collect() }
     }
 
     /// Work is moved to end by then. The next month's sample would not have the rest of it.

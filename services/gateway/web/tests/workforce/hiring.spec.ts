@@ -8,6 +8,7 @@ import type { Cluster } from '../support/cluster';
 import { expect, test } from '../support/fixtures';
 import { LAPTOP, layoutFaults } from '../support/layout';
 import { HELIO, QUIET, REFUNDS } from '../support/scene';
+import { until } from '../support/until';
 import { contract, withPay, withPrices } from './charges';
 import { addStaffGroup, GROUP, historyLines, importHistory } from './rosters';
 
@@ -108,7 +109,6 @@ test('the plan names a class, its money, the savings and the lender’s risk @sh
     await expect(page.getByRole('article').first().locator('> :is(h3, p)')).toHaveText([
       'Helio Mobile lends agents to Borealis',
       /^The service level of Helio Mobile is at risk even with the plan’s classes/,
-      /^The service level of Helio Mobile is at risk only without the plan’s classes/,
       /^Helio Mobile has no lending rule/,
       saving,
     ]);
@@ -122,6 +122,19 @@ test('the plan names a class, its money, the savings and the lender’s risk @sh
     await overflow.getByText('By month').click();
     await expect(overflow.getByRole('columnheader', { name: 'Calls' })).toBeVisible();
     await expectFits(page, 'hiring', 'light');
+  });
+
+  await test.step('with a lending rule, the classes end the risk', async () => {
+    await cluster.apply(cluster.document.replace('name: Helio Mobile', '$&\n    lending: { keep_free: 0 }'));
+    await until('the plan has the rule', async () => {
+      const { plan } = await cluster.post('/v1/staff-groups/{staff_group_id}:planHiring', { staff_group_id: GROUP });
+      return plan?.arrangements.some((it) => it.guarded);
+    });
+    await calculate.click();
+    await expect(
+      page.getByText(/^The service level of Helio Mobile is at risk only without the plan’s classes/),
+    ).toBeVisible();
+    await expect(page.getByText(/has no lending rule/)).toBeHidden();
   });
 
   await test.step('an assumption changes the plan and the address', async () => {

@@ -82,20 +82,8 @@ impl Centre {
         let now = midnight(TODAY, &TimeZone::UTC);
         let group =
             StaffGroup::new(id("stg_all"), self.queues.iter().map(|it| it.queue_id.clone()).collect());
-        let pay = PayRule {
-            name: "staff".to_owned(),
-            price: euros("10"),
-            paid: PaidTime::SignedIn,
-            surcharges: Vec::new(),
-            surcharges_combined: Combined::Highest,
-        };
-        let operator = Operator {
-            staff_groups: vec![group.clone()],
-            pay_rules: vec![pay],
-            time_zone: "UTC".to_owned(),
-            ..samples::operator()
-        };
-        let mut facts = vec![samples::revision(1, 0), DirectoryFact::OperatorDefined(operator)];
+        let mut facts =
+            vec![samples::revision(1, 0), DirectoryFact::OperatorDefined(operator(group.clone()))];
         facts.extend(self.companies.iter().cloned().map(DirectoryFact::CompanyDefined));
         facts.extend(self.queues.iter().cloned().map(DirectoryFact::QueueDefined));
         facts.extend(self.agents.iter().cloned().map(DirectoryFact::AgentDefined));
@@ -117,7 +105,7 @@ impl Centre {
         let plan =
             HiringPlan::new(&headcount, &self.companies.iter().zip(&self.queues).map(forecaster).collect())
                 .unwrap();
-        let amounts = prices(&directory, now, &group, &headcount).price(plan.expected_months()).unwrap();
+        let amounts = prices(&directory, now, &headcount).price(plan.expected_months()).unwrap();
         Outcome { months: plan.months(), classes: plan.classes(), arrangements: plan.arrangements(), amounts }
     }
 }
@@ -144,6 +132,22 @@ impl Outcome {
 
     fn saved(&self, nth: usize) -> Vec<f64> {
         self.arrangements[nth].months.iter().map(|it| (it.saved * 100.0).round() / 100.0).collect()
+    }
+}
+
+fn operator(group: StaffGroup) -> Operator {
+    let pay = PayRule {
+        name: "staff".to_owned(),
+        price: euros("10"),
+        paid: PaidTime::SignedIn,
+        surcharges: Vec::new(),
+        surcharges_combined: Combined::Highest,
+    };
+    Operator {
+        staff_groups: vec![group],
+        pay_rules: vec![pay],
+        time_zone: "UTC".to_owned(),
+        ..samples::operator()
     }
 }
 
@@ -393,13 +397,17 @@ fn lending_saves_less_where_the_lender_keeps_agents_free_or_excludes_the_borrowe
 #[test]
 fn a_lender_is_at_risk_when_it_lends_more_than_it_can_spare() {
     use LenderRisk::{None as Safe, WithHires, WithoutHires};
-    for (counts, spare_and_lent, risks) in [
-        ([5, 2], [1, 1], [Safe, Safe]),
-        ([5, 1], [1, 2], [WithHires, WithoutHires]),
+    let rule = Some((0, "cmp_boreal"));
+    for (counts, rule, spare_and_lent, risks) in [
+        ([5, 2], rule, [1, 1], [Safe, Safe]),
+        ([5, 1], rule, [1, 2], [WithHires, WithoutHires]),
+        // Without a rule, the borrower also takes the agent that lending saves.
+        ([5, 2], None, [1, 2], [WithHires, WithHires]),
+        ([6, 2], None, [2, 2], [Safe, Safe]),
         // The borrower's spare agents cannot serve the lender.
-        ([3, 9], [-1, 0], [WithHires, WithoutHires]),
+        ([3, 9], rule, [-1, 0], [WithHires, WithoutHires]),
     ] {
-        let plan = lending(counts, None).plan();
+        let plan = lending(counts, rule).plan();
         let months = &plan.arrangements[0].months;
         let agents = [months[0].spare_ms, months[0].needed_ms]
             .map(|it| (it.0 as f64 / (31 * 8 * HOUR) as f64).round() as i32);
@@ -409,4 +417,81 @@ fn a_lender_is_at_risk_when_it_lends_more_than_it_can_spare() {
             "{counts:?}"
         );
     }
+}
+
+#[test]
+fn a_borrower_without_agents_needs_those_that_the_lender_keeps_free_on_top() {
+    assert_eq!(lending([8, 0], Some((5, "cmp_boreal"))).plan().months[1].needed.round(), 12.0);
+}
+
+#[test]
+fn a_long_ramp_up_does_not_make_classes_larger() {
+    let mut centre = aurora(0);
+    centre.assumptions =
+        HiringAssumptions { ramp_up_day_count: 70, ramp_up_basis_points: 2_000, ..centre.assumptions };
+
+    assert_eq!(centre.plan().classes(), ["2027-01-04 4 aurora"]);
+}
+
+#[test]
+fn a_month_is_staffed_for_its_busiest_week() {
+    let mut shared = Centre::new(&["aurora", "boreal"]).with(4, &["aurora", "boreal"], None);
+    shared.queues[1].client_centre = centre(OverflowDirection::FromClient, 0);
+    shared.queues[1].client_centre.iter_mut().for_each(|it| it.last_date = "2027-03-07".to_owned());
+
+    let plan = shared.plan();
+
+    assert_eq!(plan.months[2].needed_ms, Millis((31 * 4 + 7 * 3) * 8 * HOUR));
+    assert_eq!(plan.each(|it| it.needed), "4.00 4.00 7.00 4.00");
+}
+
+#[test]
+fn planned_revisions_move_queues_and_joiners_are_not_lost_before_they_join() {
+    let mut centre = Centre::new(&["aurora", "boreal"]).with(1, &["aurora"], None);
+    let joiner = Agent { agent_id: id("agt_joiner"), ..centre.agents.remove(0) };
+    let group = StaffGroup::new(id("stg_all"), vec![id("que_aurora")]);
+    centre.planned = vec![
+        samples::revision(2, midnight(date(2027, 4, 1), &TimeZone::UTC).0),
+        DirectoryFact::OperatorDefined(operator(group)),
+        DirectoryFact::AgentDefined(joiner),
+    ];
+    centre.assumptions.attrition_basis_points = 1_000;
+
+    let plan = centre.plan();
+
+    assert_eq!(
+        [plan.each(|it| it.needed), plan.each(|it| it.present)],
+        ["8.00 8.00 8.00 4.00", "0.00 0.00 0.00 0.95"]
+    );
+}
+
+#[test]
+fn a_client_pays_for_the_agents_that_serve_it_and_one_shared_agent_saves_no_more_than_it_works() {
+    let both = ["aurora", "boreal"];
+    let mut centre = Centre::new(&both)
+        .with(12, &["aurora"], Some("aurora"))
+        .with(4, &["boreal"], None)
+        .with(1, &both, None);
+    centre.agents[16].week_ms = Millis(14 * HOUR);
+
+    let plan = centre.plan();
+
+    assert_eq!((plan.euros(1)[1], plan.saved(0)[1]), (12.0 * 28.0 * 80.0, 0.25));
+}
+
+#[test]
+fn a_contract_that_begins_late_in_a_month_has_its_first_fee() {
+    let fee = Fee {
+        name: "set-up".to_owned(),
+        price: euros("500"),
+        unit_count: 1,
+        due: Due::Once,
+        prorated: false,
+    };
+    let mut centre = aurora(4).with_tariff(Tariff { fees: vec![fee], ..Tariff::default() });
+    centre.contracts[0].effective_at = midnight(date(2027, 2, 20), &TimeZone::UTC);
+
+    let plan = centre.plan();
+
+    assert_eq!([0, 1, 2].map(|month| plan.euros(month)[0]), [0.0, 500.0, 0.0]);
 }

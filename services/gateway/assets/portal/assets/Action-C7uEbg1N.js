@@ -1,0 +1,1 @@
+export{t as Action}from"./Action-DgmmN6D9.js";

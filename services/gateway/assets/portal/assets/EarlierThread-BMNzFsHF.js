@@ -1,0 +1,1 @@
+export{t as EarlierThread}from"./EarlierThread-Dwqppw-3.js";

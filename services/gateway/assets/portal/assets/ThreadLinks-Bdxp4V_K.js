@@ -1,0 +1,1 @@
+export{a as MergedThreads}from"./threadActions-BSB9QHi6.js";
