@@ -86,7 +86,8 @@ test('the plan names a class, its money, the savings and the lender’s risk @sh
     await expect(page.getByText(/^Even with hiring, .* short.* by [\d.]+ FTE/)).toBeVisible();
     await expect(page.getByLabel('Weekly hours of an FTE')).toHaveAttribute('placeholder', '38');
     await expect(months.locator('tbody tr')).toHaveCount(12);
-    await expect(months.locator('tbody tr').nth(1)).toContainText(/Peak: \d+ of \d+ agents/);
+    // Early in a month, the first class is ready for much of the next one.
+    await expect(months.locator('tbody tr').first()).toContainText(/Peak: \d+ of \d+ agents/);
     const missing = await column(months, 6);
     expect([missing[1]! > 0, missing.at(-1)]).toEqual([true, 0]);
     await expect(classes.locator('tbody tr').first()).toContainText(/Technical support.*Helio Mobile/);
