@@ -40,7 +40,7 @@ pub struct Headcount {
     pub(super) pools: Vec<QueueSet>,
     /// The weekly hours of an FTE.
     pub week_ms: Millis,
-    /// The agents of today who can serve no queue.
+    /// Today's agents without the skills for any queue.
     pub unskilled_count: u32,
 }
 

@@ -15,7 +15,7 @@ export const withPay = (document: string, euros: number): string =>
 export const contract = (id: string, price: string, euros: string): string =>
   `{ id: ${id}, version: 1, prices: [{ name: ${price}, measure: contacts, price: ${euros} EUR each }] }`;
 
-/** Vera, who is available, answers a call for support and wraps it up. */
+/** Vera answers a call for support and wraps it up. She must be available. */
 export async function answerCall(cluster: Cluster, phones: Phones): Promise<void> {
   const caller = await phones.dial(SUPPORT.number);
   await cluster.slot(VERA.id, 'TALKING');
