@@ -3,6 +3,11 @@
 use trunkline_model::facts::{Company, Queue};
 use trunkline_model::vocabulary::{Channel, Millis, TermMetric};
 
+/// Whether its contacts are worked off by a deadline, while the customer does not wait.
+pub fn is_backlog(queue: &Queue) -> bool {
+    matches!(queue.plan.channel, Channel::Email | Channel::Task)
+}
+
 /// The wait within which an answer is in time.
 pub(crate) fn answer_time(company: &Company, queue: &Queue) -> Millis {
     deadline(company, queue).unwrap_or_else(|| company.service_goal(queue).definition.threshold_ms)
@@ -15,6 +20,5 @@ pub(crate) fn deadline(company: &Company, queue: &Queue) -> Option<Millis> {
         .filter(|it| it.metric == TermMetric::FirstResponseInTime)
         .map(|it| it.service_level.threshold_ms);
     let set = agreed.chain([queue.service_level_threshold_ms]).find(|it| *it > Millis::ZERO);
-    matches!(queue.plan.channel, Channel::Email | Channel::Task)
-        .then(|| set.unwrap_or(Millis::from_secs(86_400)))
+    is_backlog(queue).then(|| set.unwrap_or(Millis::from_secs(86_400)))
 }

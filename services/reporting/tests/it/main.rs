@@ -9,6 +9,7 @@ mod amounts;
 mod audio_quality;
 mod cells;
 mod deliveries;
+mod demand;
 mod desk;
 mod exports;
 mod intraday;

@@ -147,6 +147,7 @@ fn read_day(day: DemandDay) -> Option<(QueueId, Date, DayDemand)> {
         handled: day.handled_count.try_into().ok()?,
         handle_ms: day.handle_ms.try_into().ok()?,
         wrap_up_ms: day.wrap_up_ms,
+        overlap_ms: day.overlap_ms,
         wait_ms: day.wait_ms,
         abandoned_count: day.abandoned_count,
     };

@@ -13,7 +13,7 @@ use trunkline_replay::what_if::{Floor, PriceList, QueueLoad};
 use trunkline_runtime::grpc::{RejectionKind, status_of};
 use trunkline_workforce_api::v1 as api;
 use trunkline_workforce_api::v1::what_if_service_server::WhatIfService;
-use trunkline_workforce_rules::forecast::{QueueSeries, StaffingRules};
+use trunkline_workforce_rules::forecast::{QueueSeries, StaffingRules, is_backlog};
 use trunkline_workforce_rules::roster::Rosters;
 use trunkline_workforce_rules::skills::SkillMap;
 
@@ -21,7 +21,7 @@ use super::hiring;
 use super::history::{DaySpan, unknown_company};
 use super::scenario::{Changes, bounds, needed, unrostered};
 use super::totals::Totals;
-use super::workload::{CompanyDays, Workload, is_backlog};
+use super::workload::{CompanyDays, Workload};
 use crate::api::{blocking, id, invalid};
 use crate::service::Context;
 

@@ -6,11 +6,11 @@ use jiff::civil::Date;
 use jiff::tz::TimeZone;
 use tonic::Status;
 use trunkline_model::facts::{Agent, Company, Queue};
-use trunkline_model::vocabulary::{Channel, CompanyId, QueueId, StaffGroupId, Timestamp};
+use trunkline_model::vocabulary::{CompanyId, QueueId, StaffGroupId, Timestamp};
 use trunkline_runtime::grpc::{RejectionKind, status_of};
 use trunkline_workforce_rules::forecast::{
     BACKLOG_DAY_COUNT, CompanyForecaster, ForecastDay, HISTORY_DAY_COUNT_MIN, QuarterNeed, StaffedQueue,
-    StaffingRules, add_days, local_slot, midnight, quarter_hours,
+    StaffingRules, add_days, is_backlog, local_slot, midnight, quarter_hours,
 };
 use trunkline_workforce_rules::skills::SkillMap;
 
@@ -34,10 +34,6 @@ pub(super) type CompanyDays = BTreeMap<CompanyId, Vec<ForecastDay>>;
 
 /// The start of each quarter-hour, and its agents.
 pub(super) type Needs = Vec<(Timestamp, QuarterNeed)>;
-
-pub(super) fn is_backlog(queue: &Queue) -> bool {
-    matches!(queue.plan.channel, Channel::Email | Channel::Task)
-}
 
 impl Workload {
     pub async fn of_group(

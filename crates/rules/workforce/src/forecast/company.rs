@@ -12,7 +12,9 @@ use trunkline_model::vocabulary::{CompanyId, Millis, QueueId, Timestamp};
 use super::adjustments::AdjustmentRecord;
 use super::day::{ClientDay, ForecastDay, QueueDay};
 use super::demand::{add_days, local_slot, midnight, quarter_hours};
-use super::model::{DayUse, HISTORY_DAY_COUNT_MAX, Model, UnusualDay, handle_times, history_day_count};
+use super::model::{
+    DayUse, HISTORY_DAY_COUNT_MAX, Model, UnusualDay, agent_share, handle_times, history_day_count,
+};
 use super::series::QueueSeries;
 use super::shifts::LevelShift;
 
@@ -150,6 +152,7 @@ impl CompanyForecaster {
                     volume,
                     updated,
                     handle_ms,
+                    agent_share: agent_share(series.history.get(&date).into_iter()),
                     unadjusted,
                     season: None,
                     deviation: 0.0,
@@ -223,6 +226,7 @@ impl ForecastRun<'_> {
                     volume,
                     updated: Vec::new(),
                     handle_ms,
+                    agent_share: model.agent_share,
                     unadjusted,
                     season,
                     deviation,
@@ -298,6 +302,7 @@ impl ForecastRun<'_> {
                     volume: vec![0.0; count],
                     updated: Vec::new(),
                     handle_ms: vec![0.0; count],
+                    agent_share: 1.0,
                     unadjusted: 0.0,
                     season: None,
                     deviation: DEVIATION_WITHOUT_HISTORY,

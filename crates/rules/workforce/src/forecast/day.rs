@@ -30,6 +30,8 @@ pub struct QueueDay {
     /// The same, with the rest of today corrected by today's contacts so far.
     pub updated: Vec<f64>,
     pub handle_ms: Vec<f64>,
+    /// Of e-mails and tasks: the share of the handle time that is agent time.
+    pub(super) agent_share: f64,
     /// The day's contacts without adjustments.
     pub unadjusted: f64,
     /// The yearly season's factor in them, against that of the last eight weeks; `None` with less than a year of history.
@@ -126,6 +128,7 @@ impl ClientDay {
                 volume,
                 updated,
                 handle_ms,
+                agent_share: 1.0,
                 unadjusted,
                 season: None,
                 deviation: 0.0,

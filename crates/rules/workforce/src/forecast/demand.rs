@@ -23,6 +23,8 @@ pub struct DayDemand {
     /// Their talk, hold and wrap-up.
     pub handle_ms: [i64; SLOT_COUNT],
     pub wrap_up_ms: i64,
+    /// The day's handle time less its agent time: what went to other contacts while these were open. Only e-mails and tasks have it.
+    pub overlap_ms: i64,
     /// The waits of the whole day, however they ended.
     pub wait_ms: i64,
     /// The callers who gave up.
@@ -35,6 +37,7 @@ impl DayDemand {
         handled: [0; SLOT_COUNT],
         handle_ms: [0; SLOT_COUNT],
         wrap_up_ms: 0,
+        overlap_ms: 0,
         wait_ms: 0,
         abandoned_count: 0,
     };
@@ -71,6 +74,12 @@ impl DayDemand {
             self.handled[slot] += other.handled[slot];
             self.handle_ms[slot] += other.handle_ms[slot];
         }
+    }
+
+    /// Sets the overlap from timesheets, in which such contacts have this contact time and agent time.
+    pub fn set_overlap(&mut self, contact_ms: Millis, agent_ms: Millis) {
+        let share = contact_ms.0.saturating_sub(agent_ms.0).max(0) as f64 / contact_ms.0.max(1) as f64;
+        self.overlap_ms = (self.handle_ms.iter().sum::<i64>() as f64 * share).round() as i64;
     }
 
     pub fn total(&self) -> f64 {

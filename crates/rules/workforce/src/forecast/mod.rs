@@ -29,6 +29,7 @@ mod staffing;
 #[cfg(test)]
 mod tests;
 
+pub use crate::deadline::is_backlog;
 pub use accuracy::{Accuracy, ErrorSums, SCORED_DAY_COUNT, SCORED_LEADS};
 pub use adjustments::{AdjustmentRecord, AdjustmentRejection, Adjustments};
 pub use company::{CompanyForecaster, ForecastRun};

@@ -75,6 +75,7 @@ pub(super) struct Model {
     profiles: [[f64; SLOT_COUNT]; 7],
     /// By hour of the day.
     pub handle_ms: [f64; 24],
+    pub agent_share: f64,
     /// The relative standard deviation of a day's level.
     pub deviation: f64,
     /// The variance of a quarter-hour over its mean, given the day's total: 1 for Poisson arrivals.
@@ -145,7 +146,7 @@ impl Model {
         let (usual, recent) = levels(&weekdays, origin, &mut unusual);
         let profiles = profiles(&weekdays, origin);
         let (deviation, dispersion) = spread(&weekdays, &usual, &profiles);
-        let handled = window.iter().filter(|it| it.day_use != DayUse::Excluded);
+        let handled = window.iter().filter(|it| it.day_use != DayUse::Excluded).map(|it| it.demand);
         Some(Self {
             origin,
             dates: from_fn(|nth| weekdays[nth].iter().map(|it| (it.date, it.scale)).collect()),
@@ -155,7 +156,8 @@ impl Model {
             usual,
             recent,
             profiles,
-            handle_ms: handle_times(handled.map(|it| it.demand)),
+            handle_ms: handle_times(handled.clone()),
+            agent_share: agent_share(handled),
             deviation,
             dispersion,
             unusual,
@@ -299,4 +301,11 @@ pub(super) fn handle_times<'a>(days: impl Iterator<Item = &'a DayDemand>) -> [f6
     let overall =
         hours.iter().map(|it| it.0).sum::<f64>() / hours.iter().map(|it| it.1).sum::<f64>().max(1.0);
     hours.map(|(handle_ms, count)| (handle_ms + HANDLE_PRIOR_COUNT * overall) / (count + HANDLE_PRIOR_COUNT))
+}
+
+/// The share of their handle time that is agent time. An imported handle time is all agent time.
+pub(super) fn agent_share<'a>(days: impl Iterator<Item = &'a DayDemand>) -> f64 {
+    let (overlap_ms, handle_ms) =
+        days.fold((0, 0), |sum, it| (sum.0 + it.overlap_ms, sum.1 + it.handle_ms.iter().sum::<i64>()));
+    1.0 - overlap_ms as f64 / handle_ms.max(1) as f64
 }

@@ -7,7 +7,7 @@ use trunkline_model::facts::{Agent, Company, Queue, ServiceGoal, StaffGroup};
 use trunkline_model::vocabulary::{Millis, QueueId};
 use trunkline_reporting_rules::{Demand, Goal, StaffingError, staffing};
 
-use super::day::ForecastDay;
+use super::day::{ForecastDay, QueueDay};
 use super::demand::{QUARTER_HOUR, SLOT_COUNT};
 use super::series::QueueSeries;
 use crate::deadline::deadline;
@@ -27,7 +27,7 @@ const BACKLOG_LOAD_MAX: f64 = 10_000.0;
 pub struct StaffedQueue {
     pub queue_id: QueueId,
     pub volume: Vec<f64>,
-    /// The agent's time that one contact takes: its handle time, divided by the contacts that an agent has at once.
+    /// The agent time of one contact.
     pub work_ms: Vec<f64>,
     pub open: Vec<bool>,
     /// Its service level, for calls and chats.
@@ -70,6 +70,8 @@ impl StaffedQueue {
         let capacities: Vec<f64> = rules.map(|it| f64::from(it.capacity)).collect();
         let at_once = (capacities.iter().sum::<f64>() / capacities.len().max(1) as f64).max(1.0);
         let deadline = deadline(company, queue);
+        // A chat leaves time for others while its customer types. A further open e-mail makes an agent no faster.
+        let agent_share = |day: &QueueDay| if deadline.is_some() { day.agent_share } else { at_once.recip() };
         let mut staffed = Self {
             queue_id: queue.queue_id.clone(),
             volume: Vec::new(),
@@ -86,7 +88,7 @@ impl StaffedQueue {
             });
             for (nth, (at, _)) in day.quarters.iter().enumerate() {
                 staffed.volume.push(forecast.map_or(0.0, |it| it.updated[nth] * kept));
-                staffed.work_ms.push(forecast.map_or(0.0, |it| it.handle_ms[nth] / at_once));
+                staffed.work_ms.push(forecast.map_or(0.0, |it| it.handle_ms[nth] * agent_share(it)));
                 staffed.open.push(deadline.is_none() || series.open_at(*at));
             }
         }

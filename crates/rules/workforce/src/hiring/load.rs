@@ -13,7 +13,7 @@ use super::Forecasters;
 use super::headcount::{Headcount, PlanMonth, QueueSet};
 use super::sharing::{self, Saving};
 use crate::forecast::{
-    BACKLOG_DAY_COUNT, ForecastDay, QUARTER_HOUR, QueueSeries, StaffedQueue, add_days, midnight,
+    BACKLOG_DAY_COUNT, ForecastDay, QUARTER_HOUR, QueueSeries, StaffedQueue, add_days, is_backlog, midnight,
     quarter_hours,
 };
 
@@ -176,10 +176,12 @@ fn month_load(
             let contact = |(quarter, offset): (usize, Millis)| {
                 let agent_count = agent_counts.map_or(1, |it| it[quarter].max(1));
                 let quarter = within.start + quarter;
-                // An agent has several chats only where there are more of them than agents.
                 let erlangs = taken.volume[quarter] * handle_ms[quarter] / QUARTER_HOUR.0 as f64;
                 let capacity = handle_ms[quarter] / taken.work_ms[quarter].max(1.0);
-                let at_once = (erlangs / f64::from(agent_count)).min(capacity).round().max(1.0) as u32;
+                // An agent has several chats only where there are more of them than agents.
+                let at_once =
+                    if is_backlog(queue) { capacity } else { capacity.min(erlangs / f64::from(agent_count)) };
+                let at_once = at_once.round().max(1.0) as u32;
                 SampledContact { at: starts[quarter] + offset, handle_ms: handle_ms[quarter], at_once }
             };
             (volume.iter().sum(), sample(volume).map(contact).collect())

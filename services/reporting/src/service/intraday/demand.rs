@@ -30,12 +30,13 @@ use trunkline_workforce_rules::forecast::{
     local_slot, midnight,
 };
 
+use super::overlap::TimeCache;
 use crate::service::ReportingApi;
 
 const DAY_COUNT_MAX: u32 = 200;
 const EARLIER_DAY_COUNT_MAX: u32 = 400;
 /// Pages ask for eight weeks every few seconds, and days before yesterday hardly change.
-const KEPT_FOR: Millis = Millis::from_secs(600);
+pub(super) const KEPT_FOR: Millis = Millis::from_secs(600);
 /// The totals of the year before them take seconds to count at a large company, and change only through retention.
 const TOTALS_KEPT_FOR: Millis = Millis::from_secs(86_400);
 /// A report does not wait longer for adjustments and imports.
@@ -44,7 +45,7 @@ const WORKFORCE_TIME_MAX: Duration = Duration::from_secs(1);
 /// Recently read days by company and first instant, each with the time of reading.
 type DayCache<T> = Arc<Mutex<BTreeMap<(CompanyId, Timestamp), (Timestamp, Arc<BTreeMap<QueueId, T>>)>>>;
 /// Each queue's days that had contacts.
-type QueueDays<T> = BTreeMap<QueueId, BTreeMap<Date, T>>;
+pub(super) type QueueDays<T> = BTreeMap<QueueId, BTreeMap<Date, T>>;
 
 /// What planners have entered and imported.
 #[derive(Default)]
@@ -58,6 +59,7 @@ pub(super) struct PlannerInput {
 pub(crate) struct ForecastSources {
     days: DayCache<DayDemand>,
     totals: DayCache<u32>,
+    pub(super) times: TimeCache,
     workforce: Option<OwnerClient>,
 }
 
@@ -79,7 +81,8 @@ impl DemandService for ReportingApi {
             let company_id = reports.known_company(&request.company_id)?;
             let last = add_days(first, request.day_count.cast_signed() - 1);
             let (zone, earlier_count) = (reports.forecast_zone()?, request.earlier_day_count.cast_signed());
-            let histories = reports.histories(&company_id, (first, last), &zone)?;
+            let mut histories = reports.histories(&company_id, (first, last), &zone)?;
+            reports.set_overlaps(&company_id, &mut histories, &zone)?;
             let earlier = reports.totals_before(&company_id, first, earlier_count, &zone)?.into_iter();
             let earlier = earlier.map(|(queue_id, totals)| DemandTotals {
                 queue_id: queue_id.to_string(),
@@ -95,6 +98,7 @@ impl DemandService for ReportingApi {
                     handled_count: day.handled.to_vec(),
                     handle_ms: day.handle_ms.to_vec(),
                     wrap_up_ms: day.wrap_up_ms,
+                    overlap_ms: day.overlap_ms,
                     wait_ms: day.wait_ms,
                     abandoned_count: day.abandoned_count,
                 })

@@ -3,6 +3,7 @@
 mod abandoned;
 mod day;
 pub(super) mod demand;
+mod overlap;
 mod today;
 
 use tonic::{Request, Response, Status};

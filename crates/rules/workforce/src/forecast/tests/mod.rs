@@ -7,12 +7,12 @@ use std::collections::BTreeMap;
 
 use jiff::civil::{Date, date};
 use trunkline_directory_rules::Directory;
-use trunkline_model::facts::ServiceGoal;
 use trunkline_model::facts::calendar::time_zone;
 use trunkline_model::facts::workforce::{AdjustmentKind, ForecastAdjustment};
+use trunkline_model::facts::{Agent, ServiceGoal};
 use trunkline_model::kernel::Rng;
-use trunkline_model::samples::id;
-use trunkline_model::vocabulary::{Millis, ServiceLevel, Timestamp};
+use trunkline_model::samples::{self, id};
+use trunkline_model::vocabulary::{Channel, ChannelRule, Millis, ServiceLevel, Timestamp};
 
 use super::model::damped;
 use super::*;
@@ -289,4 +289,32 @@ fn a_steady_backlog_needs_as_many_agents_before_closing_as_in_the_morning() {
     let mail = staffed(&[12.0; 40], 300.0, Some(Millis::from_secs(8 * 3_600)));
     let needs = StaffingRules::default().need(&[mail], 40).unwrap();
     assert_eq!(needs.iter().map(|it| it.agent_count).collect::<Vec<_>>(), [4; 40]);
+}
+
+#[test]
+fn an_e_mail_needs_its_agent_time_whatever_the_capacity_and_a_chat_a_share_of_its_handle_time() {
+    let work_secs = |channel: Channel, measured_day_count: usize| {
+        let mut company = company(28);
+        // Four are open at once, so each takes four times as long as an imported one.
+        for day in series(&mut company).history.values_mut().rev().take(measured_day_count) {
+            day.handle_ms = day.handle_ms.map(|it| 4 * it);
+            day.set_overlap(Millis(400), Millis(100));
+        }
+        let mut queue = samples::queue("a");
+        queue.plan.channel = channel;
+        let channels = vec![ChannelRule { channel, capacity: 5, interrupted_by: [].into() }];
+        let agent = Agent { channels, ..samples::agent("anna") };
+        let days =
+            [company.days(TODAY, 1, &[], start(0)).remove(0), company.actual_day(add_days(TODAY, -1), &[])];
+        let staffed =
+            StaffedQueue::new(&samples::company("a"), &queue, series(&mut company), &days, &[&agent]);
+        [40, SLOT_COUNT + 40].map(|nth| (staffed.work_ms[nth] / 1_000.0).round())
+    };
+    for measured_day_count in [0, 10, 28] {
+        assert_eq!(
+            [Channel::Email, Channel::Task].map(|it| work_secs(it, measured_day_count)),
+            [[180.0; 2]; 2]
+        );
+    }
+    assert_eq!(work_secs(Channel::Chat, 0), [36.0; 2]);
 }
