@@ -119,7 +119,7 @@ fn refused(rejection: Rejection) -> Status {
         Rejection::Malformed(_) => (RejectionKind::InvalidArgument, "MALFORMED_ROSTER"),
         Rejection::ShiftGone(_) => (RejectionKind::Conflict, "SHIFT_GONE"),
         Rejection::NoDraft => (RejectionKind::FailedPrecondition, "NO_DRAFT"),
-        Rejection::RulesBroken(_) | Rejection::LimitsExceeded(_) => {
+        Rejection::RulesBroken(_) | Rejection::ColleagueUnavailable | Rejection::LimitsExceeded(_) => {
             (RejectionKind::FailedPrecondition, "RULES_BROKEN")
         }
         Rejection::NotPossible(_) => (RejectionKind::FailedPrecondition, "NOT_POSSIBLE"),

@@ -25,6 +25,9 @@ pub enum Rejection {
     NoDraft,
     #[error("{}", broken(.0))]
     RulesBroken(Vec<Violation>),
+    /// What an agent is told instead, because a colleague's leave, hours and pattern are private.
+    #[error("the colleague cannot make this swap")]
+    ColleagueUnavailable,
     #[error("the leave exceeds a limit: {}", Vec::from_iter(.0.iter().map(|it| it.detail.as_str())).join("; "))]
     LimitsExceeded(Vec<Violation>),
     #[error("{0}")]

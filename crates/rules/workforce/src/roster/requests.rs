@@ -24,6 +24,7 @@ pub(super) const OPEN_COUNT_MAX: usize = 50;
 const OPTION_COUNT_MAX: usize = 100;
 pub(super) const TOO_MANY: Rejection =
     Rejection::NotPossible("an agent has at most 50 open requests of a kind");
+const WITH_LEAVE: Rejection = Rejection::NotPossible("a shift with leave in it cannot be swapped");
 const CLOSED: Rejection = Rejection::NotPossible("the request is no longer open");
 
 pub(super) type Decision = Result<Vec<WorkforceFact>, Rejection>;
@@ -84,14 +85,12 @@ impl<'a> Planner<'a> {
             return Err(TOO_MANY);
         }
         let (given, other_agent_id) = (given.clone(), other_id.clone());
-        self.carry_out(
-            &SwapTerms::Exchange {
-                given: given.clone(),
-                other_agent_id: other_id.clone(),
-                taken: taken.clone(),
-            },
-            author,
-        )?;
+        let terms = SwapTerms::Exchange {
+            given: given.clone(),
+            other_agent_id: other_id.clone(),
+            taken: taken.clone(),
+        };
+        self.carry_out(&terms, author).map_err(|it| told_to(agent_id, &terms, it))?;
         let taken = taken.into_iter().collect();
         Ok(vec![WorkforceFact::SwapRequested {
             swap_id,
@@ -214,7 +213,7 @@ impl<'a> Planner<'a> {
                     terms if terms.shift().agent_id == *agent_id => own()?,
                     _ => return Err(Rejection::UnknownRequest),
                 };
-                self.settle(swap_id, &swap, status, author)
+                self.settle(swap_id, &swap, status, author).map_err(|it| told_to(agent_id, &swap.terms, it))
             }
         }
     }
@@ -365,7 +364,7 @@ impl<'a> Planner<'a> {
             return Err(Rejection::NotPossible("a shift that has begun cannot be swapped"));
         }
         if removed.iter().any(|it| it.has(PlannedKind::Leave)) {
-            return Err(Rejection::NotPossible("a shift with leave in it cannot be swapped"));
+            return Err(WITH_LEAVE);
         }
         let mut agents = vec![&terms.shift().agent_id, terms.addressee()];
         agents.dedup();
@@ -411,5 +410,25 @@ impl<'a> Planner<'a> {
             rule: Rule::Skills,
             detail: "the two agents serve no queue in common".to_owned(),
         })
+    }
+}
+
+/// A refusal of a swap, without what only concerns the agent's colleague.
+fn told_to(agent_id: &AgentId, terms: &SwapTerms, rejection: Rejection) -> Rejection {
+    let own_leave = |it: &Shift| it.agent_id == *agent_id && it.has(PlannedKind::Leave);
+    match rejection {
+        Rejection::RulesBroken(mut violations) => {
+            let in_group = violations.iter().all(|it| it.rule != Rule::Membership);
+            violations.retain(|it| it.agent_id == *agent_id || it.rule == Rule::Skills && in_group);
+            if violations.is_empty() {
+                Rejection::ColleagueUnavailable
+            } else {
+                Rejection::RulesBroken(violations)
+            }
+        }
+        _ if rejection == WITH_LEAVE && !terms.changes().0.iter().any(own_leave) => {
+            Rejection::ColleagueUnavailable
+        }
+        _ => rejection,
     }
 }

@@ -4,7 +4,7 @@ use trunkline_model::samples::id;
 use trunkline_model::vocabulary::{Millis, Timestamp};
 
 use super::{APPROVED, Centre, HOUR, RECORDED, germany};
-use crate::roster::{LeaveOrigin, Overtime, Rejection, RequestId, Rule, Verdict, Week, calendar};
+use crate::roster::{LeaveOrigin, Overtime, Rejection, RequestId, Verdict, Week, calendar};
 
 const DAY_SHIFT: &str = "anna,22,08:00,16:30";
 const WHOLE: &str = "08:00-16:30 Break 12:00-12:30";
@@ -121,7 +121,7 @@ fn it_is_neither_swapped_nor_worked_in_a_swap_or_an_extra_shift() {
             .unwrap_err()
     };
     assert_eq!(swap(0), Rejection::NotPossible("a shift with leave in it cannot be swapped"));
-    assert!(matches!(swap(1), Rejection::RulesBroken(it) if it[0].rule == Rule::Absence));
+    assert_eq!(swap(1), Rejection::ColleagueUnavailable);
     let free = centre.planner().candidates(&week, (week.at(1, 720), week.at(1, 960)), &[]).unwrap();
     assert_eq!(Vec::from_iter(free.iter().map(|it| it.agent_id)), [&cleo]);
 }

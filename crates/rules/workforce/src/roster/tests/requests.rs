@@ -2,8 +2,8 @@ use trunkline_model::facts::workforce::WorkforceFact;
 use trunkline_model::samples::id;
 use trunkline_model::vocabulary::AgentId;
 
-use super::{APPROVED, Centre, germany};
-use crate::roster::{LeaveOrigin, Planner, Rejection, RequestId, Rule, Week};
+use super::{APPROVED, Centre, RECORDED, germany};
+use crate::roster::{LeaveOrigin, Planner, Rejection, RequestId, Rule, SwapTerms, Week};
 
 fn centre() -> Centre {
     let mut centre = Centre::new(germany());
@@ -39,9 +39,11 @@ fn a_swap_needs_the_colleague_and_a_planner_and_reaches_an_open_draft() {
         .collect();
     assert_eq!(options, [(ben.clone(), true), (cleo.clone(), true)]);
     let tired = planner.request_swap(id("swp_one"), (&anna, early), (&cleo, None), "");
-    assert!(
-        matches!(tired, Err(Rejection::RulesBroken(it)) if it[0].rule == Rule::Rest && it[0].agent_id == cleo)
-    );
+    assert_eq!(tired, Err(Rejection::ColleagueUnavailable));
+    let given = planner.published(&anna, early).unwrap().1.clone();
+    let broken =
+        planner.swap_violations(&SwapTerms::Exchange { given, other_agent_id: cleo.clone(), taken: None });
+    assert_eq!((broken[0].rule, &broken[0].agent_id), (Rule::Rest, &cleo));
 
     run(&mut centre, |it| it.request_swap(id("swp_one"), (&anna, early), (&ben, Some(late)), "")).unwrap();
     assert!(run(&mut centre, |it| it.decide(&anna, &request, APPROVED, "")).is_err());
@@ -119,4 +121,30 @@ fn a_swap_also_takes_a_shift_that_the_draft_has_changed() {
         Vec::from_iter(centre.planner().roster(&week).shifts(true).iter().map(|it| it.from)),
         [late, early]
     );
+}
+
+#[test]
+fn only_the_agent_and_a_planner_learn_that_leave_prevents_a_swap() {
+    let (mut centre, [anna, ben, cleo]) = (Centre::new(germany()), agents());
+    let (week, request) = (centre.week(), RequestId::Swap(id("swp_one")));
+    centre.publish(&week, "anna,22,08:00,12:00|ben,23,08:00,12:00|cleo,24,08:00,12:00");
+    let start = |day| week.at(day, 480);
+    run(&mut centre, |it| it.request_swap(id("swp_one"), (&anna, start(0)), (&ben, Some(start(1))), ""))
+        .unwrap();
+    centre.record_absence("anna", [23, 23]);
+    centre.add_leave("cleo 2027-03-24 08:00-09:00", RECORDED).unwrap();
+    let planner = centre.planner();
+
+    for refused in [
+        planner.answer(&ben, &request, true, ""),
+        planner.request_swap(id("swp_two"), (&ben, start(1)), (&anna, None), ""),
+        planner.request_swap(id("swp_two"), (&ben, start(1)), (&cleo, Some(start(2))), ""),
+    ] {
+        assert_eq!(refused, Err(Rejection::ColleagueUnavailable));
+    }
+    let terms = planner.rosters.swap(&id("swp_one")).unwrap().terms;
+    assert_eq!(planner.swap_violations(&terms)[0].rule, Rule::Absence);
+    run(&mut centre, |it| it.answer(&anna, &request, false, "")).unwrap();
+    let own = centre.planner().request_swap(id("swp_two"), (&anna, start(0)), (&ben, Some(start(1))), "");
+    assert!(matches!(own, Err(Rejection::RulesBroken(it)) if it[0].rule == Rule::Absence));
 }
