@@ -157,13 +157,15 @@ impl<'a> Planner<'a> {
 
     fn leave_span(&self, request: &LeaveRequest) -> Result<(Timestamp, Timestamp), Rejection> {
         let malformed = |why: &str| Err(Rejection::Malformed(why.to_owned()));
-        let date = |text: &str| {
-            parse_date(text).map_err(|error| Rejection::Malformed(error.to_string())).and_then(plausible)
+        let date = |field: &str, text: &str| {
+            parse_date(text)
+                .map_err(|error| Rejection::Malformed(format!("{field}: {error}")))
+                .and_then(plausible)
         };
         let ([first_text, last_text], zone) = (&request.dates, &self.zone);
-        let first = date(first_text)?;
+        let first = date("first_date", first_text)?;
         let Some([start, end]) = request.minutes else {
-            let last = date(last_text)?;
+            let last = date("last_date", last_text)?;
             let (from, to) = (instant(zone, first, 0), self.days(last, 0..1).end);
             let fits = first <= last && to.since(from) <= Millis(367 * DAY.0);
             return if fits {
@@ -180,7 +182,11 @@ impl<'a> Planner<'a> {
         }
         let last = if end < start { first.tomorrow().unwrap_or(first) } else { first };
         let (from, to) = (instant(zone, first, start as u16), instant(zone, last, end as u16));
-        if from < to { Ok((from, to)) } else { malformed("leave must end after its start") }
+        match (from < to, start == end) {
+            (true, _) => Ok((from, to)),
+            (false, true) => malformed("leave must end after its start"),
+            (false, false) => malformed("the clocks go forward on that day, and skip the start of the leave"),
+        }
     }
 
     fn chosen_type(

@@ -163,8 +163,8 @@ fn malformed_or_overlapping_hours_are_refused() {
         ("anna 2027-03-24 11:00-13:00", "these days overlap leave that is requested or approved"),
         ("anna 2027-03-23 08:00-08:00", "leave must end after its start"),
         ("anna 2027-03-23 08:00-24:00", "a time is from 00:00 to 23:59"),
-        // The clocks skip that hour.
-        ("anna 2027-03-28 02:00-03:00", "leave must end after its start"),
+        ("anna 2027-03-28 02:00-03:00", "the clocks go forward on that day, and skip the start of the leave"),
+        ("anna 2027-03-23 2027-02-30", "last_date: `2027-02-30` is not a day: expected YYYY-MM-DD"),
     ] {
         assert_eq!(centre.add_leave(text, LeaveOrigin::Agent).unwrap_err().to_string(), expected);
     }
