@@ -178,6 +178,7 @@ fn month(nth: usize, it: &HiringMonth, amounts: Option<&PlanAmounts>) -> api::Hi
         hired_hundredths: hundredths(it.hired),
         missing_hundredths: hundredths(it.missing),
         peak_agent_count: it.peak_count,
+        peak_missing_count: it.peak_missing_count,
         headcount_hundredths: hundredths(it.heads),
         hire_count: it.hire_count,
         money: money.map(|it| sum(it.values())),

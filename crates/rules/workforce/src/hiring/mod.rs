@@ -57,6 +57,8 @@ pub struct HiringMonth {
     pub peak_count: u32,
     /// The trained agents, whatever their hours.
     pub heads: f64,
+    /// The agents that the busiest quarter-hour lacks even if all of these work in it, after shrinkage.
+    pub peak_missing_count: u32,
     /// The agents whose class begins in the month.
     pub hire_count: u32,
 }
@@ -93,6 +95,9 @@ impl<'a> HiringPlan<'a> {
             }
             let needed = load.pools.iter().fold(NeededTime::default(), |sum, it| sum + it.needed);
             let cohorts = &supply.months[nth];
+            let heads = cohorts.iter().map(|it| it.heads).sum::<f64>();
+            // A product that is whole on paper can be a little less.
+            let available_count = (heads * headcount.assumptions.on_queue_share() + 1e-6) as u32;
             HiringMonth {
                 first_date: period.first_date,
                 contacts,
@@ -103,7 +108,8 @@ impl<'a> HiringPlan<'a> {
                 missing: (0..load.pools.len()).map(|pool| supply.missing_ms(nth, load, pool)).sum::<f64>()
                     / fte_ms,
                 peak_count: load.peak_count,
-                heads: cohorts.iter().map(|it| it.heads).sum(),
+                heads,
+                peak_missing_count: load.peak_count.saturating_sub(available_count),
                 hire_count: cohorts.iter().map(|it| it.hire_count).sum(),
             }
         };

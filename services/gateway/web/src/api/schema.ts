@@ -19152,7 +19152,7 @@ export interface components {
             added?: components["schemas"]["trunkline.workforce.v1.Shift"][];
             /** @description The person or key that asked for it. */
             author?: string;
-            /** @description The shifts to remove, by agent and start. */
+            /** @description The shifts to remove, by agent and start. One that lists activities must still have these and its end, or the change is refused. */
             removed?: components["schemas"]["trunkline.workforce.v1.Shift"][];
             /** @description The staff group, `stg_…`. */
             staffGroupId?: string;
@@ -19601,6 +19601,7 @@ export interface components {
             /** Format: int64 */
             neededMs: string;
             peakAgentCount: number;
+            peakMissingCount: number;
             /** Format: uint64 */
             presentHundredths: string;
         };
@@ -20556,7 +20557,7 @@ export interface components {
             scenario?: components["schemas"]["trunkline.workforce.v1.WhatIfResult"];
             /** @description Queues without a forecast, and queues of e-mails and tasks, which are backlog. */
             unplayedQueueIds: string[];
-            /** @description Days without a published shift. The baseline has the agents needed instead, who serve every queue. */
+            /** @description The days of weeks without a published shift. The baseline has the agents needed instead, who serve every queue. */
             unrosteredDates: string[];
         };
         /** @description One day of all companies, of a skill or of a queue. */

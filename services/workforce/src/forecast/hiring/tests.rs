@@ -182,6 +182,17 @@ fn agents_who_cover_the_need_get_no_class() {
 }
 
 #[test]
+fn the_peak_lacks_agents_when_fewer_than_it_needs_are_left_after_shrinkage() {
+    let lacking = |agent_count, shrinkage_basis_points| {
+        let mut centre = aurora(agent_count);
+        centre.assumptions =
+            HiringAssumptions { shrinkage_basis_points, training_day_count: 60, ..centre.assumptions };
+        centre.plan().months[0].peak_missing_count
+    };
+    assert_eq!([lacking(4, 0), lacking(5, 2_000), lacking(5, 2_100), lacking(2, 5_000)], [0, 0, 1, 3]);
+}
+
+#[test]
 fn a_class_begins_early_enough_and_the_months_before_it_stay_short() {
     let mut centre = aurora(4);
     centre.assumptions = HiringAssumptions {

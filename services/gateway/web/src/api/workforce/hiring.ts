@@ -14,20 +14,17 @@ export type HiringClass = Schemas['trunkline.workforce.v1.HiringClass'];
 export type Arrangement = Schemas['trunkline.workforce.v1.SharingArrangement'];
 export type ArrangementMonth = Schemas['trunkline.workforce.v1.ArrangementMonth'];
 
-/** The plan comes with its assumptions, because it stays on screen while the next one is calculated. */
 export const hiringQuery = (staff_group_id: string, assumptions: HiringAssumptions, priced: boolean) =>
   queryOptions({
     queryKey: [...FORECAST_KEY, 'hiring', staff_group_id, assumptions, priced],
-    queryFn: async ({ signal }) => {
-      const { plan } = await body(
+    queryFn: ({ signal }) =>
+      body(
         api.POST(`/v1/staff-groups/{staff_group_id}:${priced ? 'priceHiring' : 'planHiring'}`, {
           params: { path: { staff_group_id } },
           body: { assumptions },
           signal,
         }),
-      );
-      return { plan, assumptions };
-    },
+      ),
     // A plan takes the server seconds.
     refetchOnWindowFocus: false,
   });

@@ -66,7 +66,7 @@ function Plan({ group }: { group: string }): ReactNode {
   };
   const pickClient = (money: string | undefined) =>
     void navigate({ search: (old) => ({ ...old, money }), replace: true, resetScroll: false });
-  const { plan, assumptions } = read.data ?? {};
+  const plan = read.data?.plan;
   return (
     <>
       <div className="advice" aria-live="polite">
@@ -74,9 +74,9 @@ function Plan({ group }: { group: string }): ReactNode {
       </div>
       <Late of={read} />
       <AssumptionsForm assumed={assumed} plan={plan} priced={priced} working={read.isFetching} calculate={calculate} />
-      {plan && assumptions && (
+      {plan && (
         <div aria-busy={read.isFetching}>
-          <AgentsByMonth of={plan} shrinkageBasisPoints={assumptions.shrinkageBasisPoints} />
+          <AgentsByMonth of={plan} />
           <Classes of={plan.classes} />
           {plan.currency && <MoneyByMonth of={plan} client={search.money} pick={pickClient} />}
           <Arrangements of={plan} />

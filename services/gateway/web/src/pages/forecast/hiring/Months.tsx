@@ -20,18 +20,20 @@ const AMOUNTS = [
   ['margin', 'whatIf.margin'],
 ] as const;
 
-export function AgentsByMonth(props: { of: HiringPlan; shrinkageBasisPoints: number }): ReactNode {
-  const { months, weekMs } = props.of;
+const belowPeak = (it: HiringMonth) => it.peakMissingCount > 0;
+
+export function AgentsByMonth({ of: { months, weekMs } }: { of: HiringPlan }): ReactNode {
   const t = useText();
   const { number, fte, shortMonth } = usePlanFormats();
-  const heads = (it: HiringMonth) => (Number(it.headcountHundredths) * (10_000 - props.shrinkageBasisPoints)) / 1e6;
-  const belowPeak = (it: HiringMonth) => heads(it) < it.peakAgentCount;
   const named = (it: HiringMonth) => (
     <>
       {shortMonth(it.month)}{' '}
       {belowPeak(it) && (
         <span className="peak small missed">
-          {t('hiring.peak', { heads: number(Math.floor(heads(it))), peak: number(it.peakAgentCount) })}
+          {t('hiring.peak', {
+            heads: number(it.peakAgentCount - it.peakMissingCount),
+            peak: number(it.peakAgentCount),
+          })}
         </span>
       )}
     </>
