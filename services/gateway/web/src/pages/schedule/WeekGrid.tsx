@@ -235,7 +235,6 @@ function ShiftForm({ week, cell, zone, done }: { week: Week; cell: Cell; zone: s
   return (
     <form className="fields" onSubmit={submit}>
       <div className="field-pair">
-        {' '}
         <label>
           {t('roster.start', { zone: city(zone) })}
           <input name="start" type="time" required defaultValue={shift ? clockText(shift.fromMs, zone) : usual.start} />
@@ -244,7 +243,7 @@ function ShiftForm({ week, cell, zone, done }: { week: Week; cell: Cell; zone: s
           {t('roster.end')}
           <input name="end" type="time" required defaultValue={shift ? clockText(shift.toMs, zone) : usual.end} />
         </label>
-      </div>{' '}
+      </div>
       {TYPED_ACTIVITIES.map(({ kind, label, example }) => (
         <label key={kind}>
           {t(label)}
