@@ -12,6 +12,7 @@ use trunkline_model::vocabulary::{CompanyId, Millis, QueueId, Timestamp};
 use super::adjustments::AdjustmentRecord;
 use super::day::{ClientDay, ForecastDay, QueueDay};
 use super::demand::{add_days, local_slot, midnight, quarter_hours};
+use super::local::{LocalDays, LocalQuarter};
 use super::model::{
     DayUse, HISTORY_DAY_COUNT_MAX, Model, UnusualDay, agent_share, handle_times, history_day_count,
 };
@@ -34,7 +35,7 @@ pub struct CompanyForecaster {
 #[derive(Debug)]
 pub struct ForecastRun<'a> {
     company: &'a CompanyForecaster,
-    origin: Date,
+    days: BTreeMap<&'a QueueId, LocalDays<'a>>,
     models: BTreeMap<&'a QueueId, Model>,
     adjustments: Vec<&'a ForecastAdjustment>,
 }
@@ -89,11 +90,13 @@ impl CompanyForecaster {
             |it: &&AdjustmentRecord| it.made_at <= known_at && it.withdrawn_at.is_none_or(|at| at > known_at);
         let adjustments: Vec<_> = self.adjustments.iter().filter(known).map(|it| &it.adjustment).collect();
         let spans: Vec<_> = adjustments.iter().map(|it| (*it, self.dates_of(it))).collect();
+        let days = self.queues.iter().map(|(it, series)| (it, LocalDays::new(series, &self.zone, origin)));
+        let days: BTreeMap<_, _> = days.collect();
         let models = self.queues.iter().filter_map(|(queue_id, series)| {
             let day_use = |date: Date| {
                 let during = spans.iter().filter(|(it, dates)| dates.contains(&date) && covers(it, queue_id));
                 let mut during = during.filter(|(it, _)| it.kind != AdjustmentKind::Total);
-                let special = series.special_days.contains_key(&date) || series.closed_on(date);
+                let special = series.special_days.contains_key(&date) || series.irregular_on(date);
                 if special || during.clone().any(|(it, _)| it.kind == AdjustmentKind::Exclusion) {
                     DayUse::Excluded
                 } else if during.clone().any(|(it, _)| it.promotion) {
@@ -106,9 +109,9 @@ impl CompanyForecaster {
                     factor.map_or(DayUse::Adjusted, DayUse::Ordinary)
                 }
             };
-            Some((queue_id, Model::fit(series, origin, day_use)?))
+            Some((queue_id, Model::fit(series, &days[queue_id], day_use)?))
         });
-        ForecastRun { company: self, origin, models: models.collect(), adjustments }
+        ForecastRun { company: self, models: models.collect(), days, adjustments }
     }
 
     /// The forecasts that could be made when a day had just ended.
@@ -216,7 +219,8 @@ impl ForecastRun<'_> {
         let quarters = quarter_hours(date, &self.company.zone);
         let modelled = self.company.selected(queue_ids).filter_map(|(queue_id, _)| {
             let (model, volume) = (self.models.get(queue_id)?, self.unadjusted(queue_id, date, &quarters)?);
-            let handle_ms = quarters.iter().map(|(_, slot)| model.handle_ms[slot / 4]).collect();
+            let local = self.days[queue_id].quarters(date, &quarters);
+            let handle_ms = local.iter().map(|it| model.handle_ms[it.slot / 4]).collect();
             let (unadjusted, deviation, dispersion) =
                 (volume.iter().sum(), model.deviation, model.dispersion);
             let season = model.season_factor(date);
@@ -248,7 +252,7 @@ impl ForecastRun<'_> {
     }
 
     pub fn history_day_count(&self, queue_id: &QueueId) -> i32 {
-        self.company.queues.get(queue_id).map_or(0, |it| history_day_count(&it.history, self.origin))
+        self.days.get(queue_id).map_or(0, |it| history_day_count(&it.history, it.origin))
     }
 
     /// The days that a planner may want to exclude.
@@ -263,17 +267,18 @@ impl ForecastRun<'_> {
     /// How the `nth` latest day like `day` differed from the mean of such days, as a factor for each quarter-hour. Real days
     /// vary more than Poisson arrivals, so a simulation scales them. `None` without history.
     pub fn variation(&self, queue_id: &QueueId, day: &ForecastDay, nth: usize) -> Option<Vec<f64>> {
-        let series = self.company.queues.get(queue_id)?;
-        let dates = &self.models.get(queue_id)?.dates[series.like(day.date)];
-        let sample = dates.iter().rev().cycle().nth(nth)?;
-        let count = |(date, scale): &(Date, f64), slot: usize| {
-            series.history.get(date).map_or(0.0, |it| f64::from(it.offered[slot]) * scale)
+        let (series, days) = (self.company.queues.get(queue_id)?, self.days.get(queue_id)?);
+        let model = self.models.get(queue_id)?;
+        let factor = |quarter: &LocalQuarter| {
+            let dates = &model.dates[series.like(quarter.date)];
+            let count = |(date, scale): &(Date, f64)| {
+                days.history.get(date).map_or(0.0, |it| f64::from(it.offered[quarter.slot]) * scale)
+            };
+            let sample = dates.iter().rev().cycle().nth(nth)?;
+            let mean = dates.iter().map(count).sum::<f64>() / dates.len() as f64;
+            Some(if mean > 0.0 { count(sample) / mean } else { 1.0 })
         };
-        let factor = |(_, slot): &(Timestamp, usize)| {
-            let mean = dates.iter().map(|it| count(it, *slot)).sum::<f64>() / dates.len() as f64;
-            if mean > 0.0 { count(sample, *slot) / mean } else { 1.0 }
-        };
-        Some(day.quarters.iter().map(factor).collect())
+        days.quarters(day.date, &day.quarters).iter().map(factor).collect()
     }
 
     fn unadjusted(
@@ -282,10 +287,15 @@ impl ForecastRun<'_> {
         date: Date,
         quarters: &[(Timestamp, usize)],
     ) -> Option<Vec<f64>> {
-        let series = self.company.queues.get(queue_id)?;
-        let slots = self.models.get(queue_id)?.volume(date, series.like(date))?;
-        let closed = series.closed_on(date);
-        Some(quarters.iter().map(|(_, slot)| if closed { 0.0 } else { slots[*slot] }).collect())
+        let (series, model) = (self.company.queues.get(queue_id)?, self.models.get(queue_id)?);
+        let mut volume = Vec::new();
+        for part in self.days[queue_id].quarters(date, quarters).chunk_by(|one, next| one.date == next.date) {
+            let date = part[0].date;
+            let (slots, irregular) = (model.volume(date, series.like(date))?, series.irregular_on(date));
+            let closed = |it: &LocalQuarter| irregular && series.flows_closed_at(it.at);
+            volume.extend(part.iter().map(|it| if closed(it) { 0.0 } else { slots[it.slot] }));
+        }
+        Some(volume)
     }
 
     fn adjust(&self, day: &mut ForecastDay, adjustment: &ForecastAdjustment, queue_ids: &[QueueId]) {

@@ -21,6 +21,7 @@ mod demand;
 mod gaps;
 mod imports;
 mod level;
+mod local;
 mod model;
 mod season;
 mod series;

@@ -10,6 +10,7 @@ use jiff::civil::Date;
 use super::demand::{DayDemand, QueueHistory, SLOT_COUNT, add_days, days_between, weekday};
 use super::gaps::{gaps, without_outages};
 use super::level::{CLIP, clipped, median, reach};
+use super::local::LocalDays;
 use super::season::{SEASON_DAY_COUNT, Season};
 use super::series::QueueSeries;
 use super::shifts::LevelShifts;
@@ -114,15 +115,15 @@ pub(super) fn damped(usual: f64, recent: f64, lead: i32) -> f64 {
 
 impl Model {
     /// `None` with too little history.
-    pub fn fit(series: &QueueSeries, origin: Date, day_use: impl Fn(Date) -> DayUse) -> Option<Self> {
-        let day_count = history_day_count(&series.history, origin);
+    pub fn fit(series: &QueueSeries, days: &LocalDays<'_>, day_use: impl Fn(Date) -> DayUse) -> Option<Self> {
+        let (origin, day_count) = (days.origin, history_day_count(&days.history, days.origin));
         if day_count < HISTORY_DAY_COUNT_MIN {
             return None;
         }
         let day = |date: Date| {
             let day_use = day_use(date);
             let scale = if let DayUse::Ordinary(factor) = day_use { factor.recip() } else { 1.0 };
-            Day { date, demand: series.history.get(&date).unwrap_or(&NO_CONTACTS), scale, day_use }
+            Day { date, demand: days.history.get(&date).unwrap_or(&NO_CONTACTS), scale, day_use }
         };
         let window: Vec<Day<'_>> = (1 - day_count..=0).map(|age| day(add_days(origin, age))).collect();
         let (mut unusual, mut season) = (Vec::new(), season(series, origin, &day_use));

@@ -3,10 +3,11 @@
 use std::collections::BTreeMap;
 
 use jiff::civil::Date;
+use jiff::tz::TimeZone;
 use trunkline_directory_rules::Directory;
-use trunkline_model::facts::calendar::parse_date;
+use trunkline_model::facts::Calendar;
+use trunkline_model::facts::calendar::{parse_date, time_zone};
 use trunkline_model::facts::workforce::ImportedDay;
-use trunkline_model::facts::{Calendar, Holiday};
 use trunkline_model::vocabulary::{CalendarId, QueueId, Timestamp};
 
 use super::demand::{DayDemand, QueueHistory, weekday};
@@ -20,9 +21,9 @@ pub struct QueueSeries {
     pub client_forecast: BTreeMap<Date, ImportedDay>,
     /// The weekday that each special day behaves like: 1 is Monday.
     pub special_days: BTreeMap<Date, u8>,
-    /// The `closed_dates` of each flow that leads to it; none if a flow reaches it on every day.
-    pub closed_dates: Vec<Vec<String>>,
-    /// Its opening hours, if it has any.
+    /// The calendar of each flow that leads to it; none if a flow reaches it at all times.
+    pub flow_calendars: Vec<Calendar>,
+    /// Its opening hours, if it has any. Its customers are taken to live in their time zone.
     pub hours: Option<Calendar>,
 }
 
@@ -82,16 +83,28 @@ impl QueueSeries {
         for day in calendars.iter().rev().flat_map(|it| &it.special_days) {
             self.special_days.extend(parse_date(&day.date).ok().map(|date| (date, day.weekday)));
         }
-        let closed = flows.iter().map(|it| {
-            calendar(&it.calendar_id).filter(|_| it.closed_to.is_none()).map(|it| it.closed_dates.clone())
-        });
-        self.closed_dates = closed.collect::<Option<_>>().unwrap_or_default();
+        let closing =
+            flows.iter().map(|it| calendar(&it.calendar_id).filter(|_| it.closed_to.is_none()).cloned());
+        self.flow_calendars = closing.collect::<Option<_>>().unwrap_or_default();
         self.hours = calendars.first().map(|it| Calendar::clone(it));
     }
 
-    /// Whether no caller reaches it on a day.
-    pub(super) fn closed_on(&self, date: Date) -> bool {
-        !self.closed_dates.is_empty() && self.closed_dates.iter().all(|it| Holiday::any_on(it, date))
+    /// Whether all its flows are closed on a day, or have that day's own hours.
+    pub(super) fn irregular_on(&self, date: Date) -> bool {
+        let irregular = |it: &Calendar| {
+            it.closed_on(date) || it.open_dates.iter().any(|it| parse_date(&it.date) == Ok(date))
+        };
+        !self.flow_calendars.is_empty() && self.flow_calendars.iter().all(irregular)
+    }
+
+    pub(super) fn flows_closed_at(&self, at: Timestamp) -> bool {
+        self.flow_calendars.iter().all(|it| it.open_at(at) == Ok(false))
+    }
+
+    /// The zone of its opening hours, unless that is the operator's.
+    pub(super) fn own_zone(&self, operator: &TimeZone) -> Option<TimeZone> {
+        let name = self.hours.as_ref().map(|it| it.time_zone.as_str());
+        time_zone(name.filter(|it| Some(*it) != operator.iana_name())?).ok()
     }
 
     pub fn open_at(&self, at: Timestamp) -> bool {

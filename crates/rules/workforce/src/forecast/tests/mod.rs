@@ -2,6 +2,7 @@
 
 mod imports;
 mod level;
+mod zones;
 
 use std::collections::BTreeMap;
 
@@ -9,7 +10,7 @@ use jiff::civil::{Date, date};
 use trunkline_directory_rules::Directory;
 use trunkline_model::facts::calendar::time_zone;
 use trunkline_model::facts::workforce::{AdjustmentKind, ForecastAdjustment};
-use trunkline_model::facts::{Agent, ServiceGoal};
+use trunkline_model::facts::{Agent, Calendar, ServiceGoal};
 use trunkline_model::kernel::Rng;
 use trunkline_model::samples::{self, id};
 use trunkline_model::vocabulary::{Channel, ChannelRule, Millis, ServiceLevel, Timestamp};
@@ -117,7 +118,8 @@ fn a_special_day_is_forecast_like_its_weekday_and_teaches_nothing() {
     let holiday = add_days(TODAY, -7);
     series(&mut company).history.insert(holiday, office(2));
     series(&mut company).special_days = BTreeMap::from([(holiday, 6), (add_days(TODAY, 1), 7)]);
-    series(&mut company).closed_dates = vec![vec![add_days(TODAY, 2).to_string()]];
+    let closed_dates = vec![add_days(TODAY, 2).to_string()];
+    series(&mut company).flow_calendars = vec![Calendar { closed_dates, ..zones::calendar("Europe/Berlin") }];
     assert_eq!(totals(&company, 4), [320.0, 64.0, 0.0, 320.0]);
 }
 
