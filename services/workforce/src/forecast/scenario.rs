@@ -7,13 +7,16 @@ use tonic::Status;
 use trunkline_directory_rules::Directory;
 use trunkline_model::facts::Agent;
 use trunkline_model::facts::workforce::{PlannedKind, Shift};
-use trunkline_model::vocabulary::{AgentId, Channel, LEVEL_MAX, SkillId, SkillLevel, Timestamp};
+use trunkline_model::vocabulary::{
+    AgentId, Channel, LEVEL_MAX, SkillId, SkillLevel, StaffGroupId, Timestamp,
+};
 use trunkline_replay::what_if::{Floor, RosteredAgent};
 use trunkline_runtime::grpc::{RejectionKind, status_of};
 use trunkline_workforce_api::v1 as api;
 use trunkline_workforce_rules::forecast::{
     QUARTER_HOUR, QuarterNeed, add_days, local_slot, midnight, quarter_hours,
 };
+use trunkline_workforce_rules::roster::Rosters;
 
 use super::history::day;
 use super::workload::Workload;
@@ -166,13 +169,30 @@ pub(super) fn bounds(workload: &Workload) -> (Timestamp, Timestamp) {
     )
 }
 
-/// The days on which none of the shifts begins.
-pub(super) fn unrostered(workload: &Workload, shifts: &[Shift]) -> Vec<Date> {
-    workload
-        .span
-        .dates()
-        .filter(|date| shifts.iter().all(|it| local_slot(it.from, &workload.zone).0 != *date))
-        .collect()
+/// The shifts of a week's roster or draft that reach into the played days.
+pub(super) struct PlayedRoster {
+    pub shifts: Vec<Shift>,
+    /// The days of weeks without any shift. In other weeks, a day without one is a gap that the answer must show.
+    pub unrostered: Vec<Date>,
+}
+
+impl PlayedRoster {
+    pub fn new(
+        workload: &Workload,
+        rosters: &Rosters<'_>,
+        staff_group_id: &StaffGroupId,
+        draft: bool,
+    ) -> Self {
+        let (from, to) = bounds(workload);
+        let unrostered = |date: &Date| {
+            let monday = add_days(*date, -i32::from(date.weekday().to_monday_zero_offset()));
+            rosters.week(staff_group_id, &monday.to_string()).shifts(draft).is_empty()
+        };
+        Self {
+            shifts: rosters.shifts_of_group(staff_group_id, from, to, draft).into_iter().cloned().collect(),
+            unrostered: workload.span.dates().filter(unrostered).collect(),
+        }
+    }
 }
 
 /// As many agents as calls and chats need in each quarter-hour of some days. Each serves every queue.

@@ -6,7 +6,6 @@ use std::sync::Arc;
 use jiff::civil::Date;
 use tokio::sync::{OwnedSemaphorePermit, Semaphore};
 use tonic::{Request, Response, Status};
-use trunkline_model::facts::workforce::Shift;
 use trunkline_model::facts::{Operator, Queue};
 use trunkline_model::vocabulary::{CompanyId, StaffGroupId};
 use trunkline_replay::what_if::{Floor, PriceList, QueueLoad};
@@ -19,7 +18,7 @@ use trunkline_workforce_rules::skills::SkillMap;
 
 use super::hiring;
 use super::history::{DaySpan, unknown_company};
-use super::scenario::{Changes, bounds, needed, unrostered};
+use super::scenario::{Changes, PlayedRoster, bounds, needed};
 use super::totals::Totals;
 use super::workload::{CompanyDays, Workload};
 use crate::api::{blocking, id, invalid};
@@ -144,16 +143,10 @@ impl WhatIfApi {
         let changes = context.read(|_, directory, now| Changes::read(&scenario, directory, now))?;
         let permit = self.permit()?;
         let workload = Workload::of_group(context, &staff_group_id, span).await?;
-        let (from, to) = bounds(&workload);
+        let (from, _) = bounds(&workload);
         let (rosters, operator, prices) = context.read(|rows, directory, now| {
-            let shifts = |draft| {
-                Rosters::new(rows)
-                    .shifts_of_group(&staff_group_id, from, to, draft)
-                    .into_iter()
-                    .cloned()
-                    .collect()
-            };
-            let rosters: [Vec<Shift>; 2] = [shifts(false), shifts(scenario.drafted)];
+            let rosters = [false, scenario.drafted]
+                .map(|draft| PlayedRoster::new(&workload, &Rosters::new(rows), &staff_group_id, draft));
             // Imported days lie before the first contract; today's stands in for them.
             let contracts = workload.companies.keys().flat_map(|it| {
                 let then = directory.contract_at(it, from);
@@ -183,7 +176,7 @@ fn comparison(
     skills: &SkillMap,
     scenario: &api::Scenario,
     changes: &Changes,
-    [published, proposed]: &[Vec<Shift>; 2],
+    [published, proposed]: &[PlayedRoster; 2],
     prices: Option<PriceList>,
 ) -> Result<api::WhatIfComparison, Status> {
     let (workload, floor) = (&simulation.workload, simulation.floor(|_| true));
@@ -198,10 +191,10 @@ fn comparison(
         floor.queues.iter().map(|it| simulation.series(it).map_or(0.0, QueueSeries::wrap_up_share));
     let prices = prices.map(|it| PriceList { wrap_up_shares: wrap_up_shares.collect(), ..it });
     let (mut before, mut after) =
-        (changes.rostered(workload, published), changes.rostered(workload, proposed));
+        (changes.rostered(workload, &published.shifts), changes.rostered(workload, &proposed.shifts));
     changes.apply(workload, &floor, &mut after)?;
-    before.extend(needed(workload, &floor, &needs, &unrostered(workload, published))?);
-    after.extend(needed(workload, &floor, &needs, &unrostered(workload, proposed))?);
+    before.extend(needed(workload, &floor, &needs, &published.unrostered)?);
+    after.extend(needed(workload, &floor, &needs, &proposed.unrostered)?);
     let [baseline, scenario] = [(before, 1.0), (after, volume)].map(|(agents, volume)| {
         let mut totals = Totals::new(run_count);
         totals.play(simulation, &floor, &agents, volume, prices.as_ref());
@@ -211,7 +204,7 @@ fn comparison(
     Ok(api::WhatIfComparison {
         baseline: Some(baseline.answer_by_skill(&floor, skills)),
         scenario: Some(scenario.answer_by_skill(&floor, skills)),
-        unrostered_dates: unrostered(workload, published).iter().map(ToString::to_string).collect(),
+        unrostered_dates: published.unrostered.iter().map(ToString::to_string).collect(),
         unplayed_queue_ids: unplayed.map(|it| it.queue_id.to_string()).collect(),
         currency: baseline.currency,
         money_problem: baseline.money_problem,

@@ -300,6 +300,14 @@ fn a_skill_without_an_agent_is_named_by_the_week_the_swaps_and_the_what_if() {
     assert_eq!(answered("baseline", "skills"), json!([["German", true], ["English", false]]), "{played}");
     assert_eq!(answered("scenario", "queues"), json!([["Alpha", true], ["Beta", true]]), "{played}");
 
+    let other_day = if day.weekday().to_monday_zero_offset() == 0 { day + 1.day() } else { day - 1.day() };
+    let [gap, unpublished] = [other_day, day + 7.days()].map(|date| {
+        let scenario = json!({"scenario": {"date": date.to_string()}});
+        let played = &cluster.post("/v1/staff-groups/stg_all:runWhatIf", &scenario).unwrap()["comparison"];
+        (list(played, "unrosteredDates").len(), int(&played["baseline"], "onQueueMs") > 0)
+    });
+    assert_eq!([gap, unpublished], [(0, false), (1, true)]);
+
     publish("cleo");
     swap("agt_cleo", "agt_anna").unwrap();
     let requests = cluster.get("/v1/staff-groups/stg_all/shift-requests").unwrap();
