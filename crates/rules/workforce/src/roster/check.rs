@@ -145,7 +145,7 @@ impl AgentLimits {
             let detail = match rule {
                 Rule::Absence => "the agent is on leave",
                 Rule::Pattern => "the shift lies outside the agent's work pattern: pin it if it is agreed",
-                Rule::Certification => "the agent is certified for no company of the staff group",
+                Rule::Certification => "the agent is not certified for any of its queues",
                 _ => "the agent is not in the staff group",
             };
             (rule, detail.to_owned())

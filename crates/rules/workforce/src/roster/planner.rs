@@ -7,7 +7,7 @@ use jiff::tz::TimeZone;
 use trunkline_directory_rules::Directory;
 use trunkline_model::facts::calendar::{parse_date, time_zone};
 use trunkline_model::facts::workforce::{PlannedActivity, PlannedKind, RequestStatus, Shift, WorkforceFact};
-use trunkline_model::facts::{Agent, WorkRules};
+use trunkline_model::facts::{Agent, Queue, WorkRules};
 use trunkline_model::kernel::rows::Rows;
 use trunkline_model::vocabulary::{AgentId, Millis, StaffGroupId, Timestamp, WorkRuleId};
 
@@ -18,6 +18,7 @@ use super::records::{SHIFT_LENGTH_MAX, WeekRoster};
 use super::rosters::{Rosters, RowCache};
 use super::week::{MARGIN_DAY_COUNT, Week, instant, local};
 use super::{Rejection, breaks};
+use crate::skills::Eligibility;
 
 /// The most shifts of a week. A draft is one record of the log.
 pub(super) const SHIFT_COUNT_MAX: usize = 10_000;
@@ -264,11 +265,17 @@ impl<'a> Planner<'a> {
             let Some(group) = group.filter(|it| it.staff_group_id == week.staff_group_id) else {
                 return Some(Rule::Membership);
             };
-            let mut queues = group.queues.iter().filter_map(|it| self.directory.queue(it, at));
-            let certified = queues.any(|queue| {
+            let certified = |queue: &Queue| {
                 [at, end].iter().all(|at| self.directory.certified(agent_id, &queue.company_id, *at))
-            });
-            (!certified).then_some(Rule::Certification)
+            };
+            let queues = || group.queues.iter().filter_map(|it| self.directory.queue(it, at));
+            // A company without an exam does not help an agent who lacks the skills for it.
+            let serves_none = || {
+                let eligibility = Eligibility::new(self.directory, at, &week.staff_group_id, at..end);
+                eligibility.skilled(agent_id).any(|it| it) && !eligibility.served(agent_id).contains(&true)
+            };
+            let barred = !queues().any(certified) || !queues().all(certified) && serves_none();
+            barred.then_some(Rule::Certification)
         };
         AgentLimits {
             rules: self.work_rules(week, agent_id),

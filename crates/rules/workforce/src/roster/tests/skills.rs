@@ -163,6 +163,39 @@ fn a_shift_counts_for_the_skills_and_certifications_of_its_day() {
 }
 
 #[test]
+fn an_agent_who_is_certified_for_none_of_its_queues_gets_no_shift_although_another_client_has_no_exam() {
+    let mut centre = centre("anna:de ben:en cleo:de+en");
+    let company = Company { exam: Some(Box::new(samples::exam("boreal"))), ..samples::company("boreal") };
+    let english = Queue { company_id: company.company_id.clone(), ..queue("en", "skl_en") };
+    define(
+        &mut centre,
+        Timestamp(2),
+        vec![DirectoryFact::CompanyDefined(company), DirectoryFact::QueueDefined(english)],
+    );
+    let week = centre.week();
+
+    let input = centre.planner().solver_input(
+        &week,
+        &morning_need(&centre, [1.0, 1.0, 0.0]),
+        SolverOptions::default(),
+    );
+    let (shifts, _) = input.unwrap().solve(1, 20_000, |_| true).unwrap();
+    assert_eq!(
+        ["agt_anna", "agt_ben", "agt_cleo"].map(|name| shifts.iter().any(|it| it.agent_id.as_str() == name)),
+        [true, false, true]
+    );
+    centre.draft(
+        &week,
+        centre.shifts(&week, "anna,22,08:00,12:00|ben,22,08:00,12:00|cleo,22,08:00,12:00").unwrap(),
+    );
+    let broken = centre.planner().violations(&week, true);
+    assert_eq!(
+        Vec::from_iter(broken.iter().map(|it| (it.agent_id.as_str(), it.rule))),
+        [("agt_ben", Rule::Certification)]
+    );
+}
+
+#[test]
 fn a_shortfall_names_the_skills_that_are_short_and_the_worst_comes_first() {
     let agents = "anna:de ben:de cleo:de+en dora:en emil:en+fr";
     for (working, calls, expected, missing_count) in [
