@@ -31,10 +31,15 @@ impl Planner<'_> {
         })
     }
 
-    /// A part of a day belongs to the day of its published shift, or else to the day on which it begins.
+    /// A part of a day belongs to the day of its published shift or of its pattern's night, or else to the day on which it begins.
     pub(super) fn dates_of(&self, absence: &Absence) -> impl Iterator<Item = Date> + use<> {
         let instants = if absence.part_day {
-            [self.rosters.shifts_in(absence).next().map_or(absence.from, |it| it.shift.from); 2]
+            let night = || {
+                let eve = local(&self.zone, absence.from).date().saturating_sub(1.day());
+                self.pattern_times(&absence.agent_id, eve).filter(|it| absence.from < it.1).map(|it| it.0)
+            };
+            let published = self.rosters.shifts_in(absence).next().map(|it| it.shift.from);
+            [published.or_else(night).unwrap_or(absence.from); 2]
         } else {
             [absence.from, absence.to - Millis(1)]
         };
@@ -109,7 +114,8 @@ impl Planner<'_> {
         self.leave_hours(agent_id, monday, all, request)[nth] > Millis::ZERO
     }
 
-    /// The share of the shift's work that a part of a day takes. Until the week is published, its length stands against a usual day.
+    /// The share of the shift's work that a part of a day takes. Until the week is published, its time within the agent's pattern
+    /// stands against a usual day.
     pub(super) fn share_of_day(&self, absence: &Absence, date: Date) -> i32 {
         let ((monday, nth), agent_id) = (weekday(date), &absence.agent_id);
         let share = |part: Millis, whole: Millis| {
@@ -122,7 +128,9 @@ impl Planner<'_> {
         {
             let days = self.usual_days(agent_id, monday);
             let usual = Some(days[nth]).filter(|it| *it > Millis::ZERO).or(days.into_iter().max());
-            return share(absence.to.since(absence.from), usual.unwrap_or_default());
+            let span = (absence.from, absence.to);
+            let times = self.pattern_times(agent_id, date).unwrap_or(span);
+            return share(overlap(times, span), usual.unwrap_or_default());
         }
         let shares = shifts.iter().map(|it| {
             let work = it.spans_outside(|kind| matches!(kind, PlannedKind::Break | PlannedKind::Gap));
@@ -130,6 +138,15 @@ impl Planner<'_> {
             share(taken, it.work_and_leave())
         });
         shares.sum()
+    }
+
+    /// The window or the fixed shift of the agent's pattern on a date.
+    fn pattern_times(&self, agent_id: &AgentId, date: Date) -> Option<(Timestamp, Timestamp)> {
+        let (monday, nth) = weekday(date);
+        let day = self.pattern_days(agent_id, monday, None)[nth];
+        let last = if day.end_minute <= day.start_minute { date.saturating_add(1.day()) } else { date };
+        matches!(day.kind, PatternDayKind::Window | PatternDayKind::Fixed)
+            .then(|| (instant(&self.zone, date, day.start_minute), instant(&self.zone, last, day.end_minute)))
     }
 
     /// Whether the agent's pattern has a date off.

@@ -1,5 +1,6 @@
 //! Leave for a part of a day.
 
+use trunkline_model::facts::WorkRules;
 use trunkline_model::samples::id;
 use trunkline_model::vocabulary::{Millis, Timestamp};
 
@@ -193,4 +194,31 @@ fn a_shift_must_be_legal_without_its_leave_and_its_calendar_entry_has_only_the_w
     centre.publish(&week, DAY_SHIFT);
     let feed = calendar::feed(&centre.planner(), &id("agt_anna"));
     assert!(feed.contains("DTSTART:20270322T070000Z\r\nDTEND:20270322T110000Z"), "{feed}");
+}
+
+#[test]
+fn before_the_week_is_published_only_its_time_within_the_pattern_counts() {
+    for (times, hundredths) in [
+        ("22 13:00-17:00", 0),
+        ("22 10:00-14:00", 50),
+        ("23 06:00-12:00", 19),
+        ("25 00:00-02:00", 50),
+        ("25 10:00-12:00", 0),
+    ] {
+        let mut centre = Centre::new(WorkRules::unlimited(id("wrk_none")));
+        centre.set_pattern("anna", "2027-03-22", "8-12 10..20 22-2 off any any any");
+        let request = centre.add_leave(&format!("anna 2027-03-{times}"), RECORDED).unwrap();
+        assert_eq!(days(&centre, &request), hundredths, "{times}");
+    }
+}
+
+#[test]
+fn before_the_week_is_published_the_end_of_a_patterns_night_belongs_to_the_day_before() {
+    for (whole_day, hundredths) in [(23, 0), (24, 50)] {
+        let mut centre = Centre::new(WorkRules::unlimited(id("wrk_none")));
+        centre.set_pattern("anna", "2027-03-22", "22-6 22-6 22-6 22-6 22-6 off off");
+        let part = centre.add_leave("anna 2027-03-24 02:00-06:00", RECORDED).unwrap();
+        centre.record_absence("anna", [whole_day; 2]);
+        assert_eq!(days(&centre, &part), hundredths, "{whole_day}");
+    }
 }
