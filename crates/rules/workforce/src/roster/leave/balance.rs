@@ -7,7 +7,7 @@ use trunkline_model::vocabulary::{AbsenceId, AgentId, LeaveTypeId, Millis, Times
 
 use super::days::{WHOLE_DAY, YearlyUse, days_text};
 use crate::roster::week::instant;
-use crate::roster::{Absence, Planner, Rejection, Rule, Violation};
+use crate::roster::{Absence, Leave, Planner, Rejection, Rule, Violation};
 
 /// All figures are hundredths of a day.
 #[derive(Debug, Clone, PartialEq, Eq)]
@@ -99,6 +99,16 @@ impl<'a> Planner<'a> {
         let before = self.yearly_use(agent_id, leave_type_id, first.year(), statuses);
         let mut after = before.clone();
         self.add_use(&mut after, absence_id, absence);
+        // Whole days replace the parts of them that are taken already.
+        let dates = Vec::from_iter(self.dates_of(absence).filter(|_| !absence.part_day));
+        for Leave { absence_id, absence: part, .. } in self.leave_of_year(agent_id, first) {
+            let alike = part.leave_type_id == absence.leave_type_id && statuses.contains(&part.status);
+            if part.part_day && alike && self.dates_of(part).all(|it| dates.contains(&it)) {
+                for (year, hundredths) in self.days_by_year(absence_id, part) {
+                    *after.entry(*year).or_default() -= hundredths;
+                }
+            }
+        }
         after.range(first.year()..).find_map(|(year, _)| {
             let [before, after] =
                 [&before, &after].map(|it| self.balance(agent_id, leave_type_id, *year, it));

@@ -285,3 +285,17 @@ fn leave_on_a_free_day_of_a_published_week_takes_no_place() {
         refusal(&mut centre, "cleo 2027-03-27 2027-03-27 annual", RECORDED).starts_with("days without room")
     );
 }
+
+#[test]
+fn a_whole_day_needs_only_the_rest_of_a_day_whose_morning_is_taken() {
+    let mut centre = Centre::of(&facts(1, &[]));
+    centre.add_leave("anna 2027-03-23 08:00-12:00 annual", RECORDED).unwrap();
+
+    assert_eq!(
+        refusal(&mut centre, "anna 2027-03-23 2027-03-24 annual", AGENT),
+        "days of leave for 2027: 1.5 needed, 0.5 left"
+    );
+    let request = centre.add_leave("anna 2027-03-23 2027-03-23 annual", AGENT).unwrap();
+    centre.decide("anna", &request, APPROVED).unwrap();
+    assert_eq!(balance(&centre, "anna", "annual", 2027), [1.0, 0.0, 1.0, 0.0, 0.0]);
+}
