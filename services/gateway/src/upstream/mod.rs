@@ -7,8 +7,8 @@ mod exports;
 mod floor;
 mod inboxes;
 pub(crate) mod media_nodes;
+mod rosters;
 mod shift;
-mod shift_feed;
 mod visitors;
 
 use std::collections::BTreeMap;

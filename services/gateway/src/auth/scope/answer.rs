@@ -219,7 +219,9 @@ impl AnswerFilter {
             }
             _ => {
                 self.owns(row)
-                    && part(row, "contact").is_none_or(|it| self.shows_row(&it))
+                    && ["contact", "colleague"]
+                        .iter()
+                        .all(|it| part(row, it).is_none_or(|it| self.shows_row(&it)))
                     && judge("agent_id", IdKind::Agent) != Some(false)
                     && judge("skill_id", IdKind::Skill) != Some(false)
             }

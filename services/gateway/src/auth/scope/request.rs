@@ -128,6 +128,13 @@ pub(crate) async fn admit(
             return Err(outside());
         }
     }
+    // A swap also changes the shifts of the colleague, whom the request does not name.
+    if request.has_field_by_name("request_id") {
+        let agents = upstreams.shift_request_agents(&agent_id, &text(request, "request_id")).await?;
+        if !agents.iter().all(|it| scope.covers(it)) {
+            return Err(status_of(RejectionKind::NotFound, "UNKNOWN_REQUEST", "there is no such request"));
+        }
+    }
     if route.rpc.input().get_field_by_name("offer_id").is_some() {
         pin_offer(upstreams, scope, route, request).await?;
     } else if changes_whole_agent(route) {

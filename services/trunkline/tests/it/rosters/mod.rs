@@ -7,9 +7,12 @@ use base64::engine::general_purpose::STANDARD;
 use jiff::ToSpan as _;
 use serde_json::{Value, json};
 use tempfile::TempDir;
+use trunkline_model::facts::Role;
+use trunkline_model::samples;
 use trunkline_rig::http::Rest;
 
 use crate::forecast::{DOCUMENT, with_history};
+use crate::scope::client::Client;
 use crate::support::cluster::{Cluster, int, list, told, trunkline, verify};
 use crate::support::{hold, now, until};
 
@@ -389,4 +392,47 @@ fn wrong_work_rules_and_templates_are_refused_with_their_place() {
         let said = stdout + &stderr;
         assert!(code != Some(0) && said.contains(expected) && said.contains("operator.yaml:"), "{said}");
     }
+}
+
+#[test]
+fn a_supervisor_of_one_team_neither_sees_nor_decides_a_swap_with_another_teams_agent() {
+    let (dir, day) = (TempDir::new().unwrap(), crate::support::today("UTC") + 14.days());
+    let cluster = Cluster::start(&dir.path().join("data"), &[]);
+    let hash = samples::person("any", Role::Reader).password_hash;
+    let people = format!(
+        "teams: [{{ id: tem_a, name: A }}, {{ id: tem_b, name: B }}]
+people:
+  - {{ login: sven, name: Sven, role: supervisor, teams: [tem_a], password: \"{hash}\" }}
+  - {{ login: tina, name: Tina, role: supervisor, teams: [tem_a, tem_b], password: \"{hash}\" }}
+"
+    );
+    let teams = document()
+        .replace("name: Anna,", "name: Anna, team: tem_a,")
+        .replace("name: Ben,", "name: Ben, team: tem_b,");
+    cluster.apply_text(dir.path(), &(teams + &people));
+    let week = format!("/v1/staff-groups/stg_all/rosters/{day}");
+    let content = STANDARD.encode(format!("agent,date,start,end\nAnna,{day},08:00,12:00\n"));
+    until("the agents", || cluster.post(&format!("{week}/import"), &json!({"content": content})));
+    cluster.post(&format!("{week}/publication"), &json!({})).unwrap();
+    let swap = json!({"fromMs": cluster.get("/v1/agents/agt_anna/shifts").unwrap()["shifts"][0]["fromMs"], "otherAgentId": "agt_ben"});
+    let request =
+        cluster.post("/v1/agents/agt_anna/swaps", &swap).unwrap()["requestId"].as_str().unwrap().to_owned();
+    cluster
+        .post(&format!("/v1/agents/agt_ben/shift-requests/{request}/answer"), &json!({"accepted": true}))
+        .unwrap();
+
+    for (login, shown, status) in [("sven", false, 404), ("tina", true, 200)] {
+        let client = Client::signed_in(cluster.http(), login);
+        for path in ["/v1/staff-groups/stg_all/shift-requests", "/v1/agents/agt_anna/shifts"] {
+            let answer = client.rest("GET", path, "").unwrap();
+            assert_eq!((answer.status, answer.body.contains("agt_ben")), (200, shown), "{login} {path}");
+        }
+        let decision = format!("/v1/agents/agt_anna/shift-requests/{request}/decision");
+        assert_eq!(
+            client.rest("POST", &decision, r#"{"approved": true}"#).unwrap().status,
+            status,
+            "{login}"
+        );
+    }
+    cluster.stop();
 }

@@ -1,6 +1,6 @@
 //! Every limited principal of Alpha calls every RPC of the schemas with Beta's real objects.
 
-mod client;
+pub mod client;
 mod fixture;
 mod requests;
 mod scenarios;
