@@ -260,7 +260,7 @@ fn agent_view(planner: &Planner<'_>, agent_id: &AgentId) -> Result<wire::ListAge
     requests.sort_by_key(|it| it.from_ms);
     let coming = || rosters.shifts_of(agent_id, today, today + AHEAD);
     let mut weeks: Vec<Week> =
-        coming().filter_map(|it| planner.week_at(&it.staff_group_id, it.shift.from).ok()).collect();
+        coming().filter_map(|it| planner.any_week_at(&it.staff_group_id, it.shift.from)).collect();
     weeks.dedup_by_key(|it| it.monday);
     Ok(wire::ListAgentShiftsResponse {
         weeks: weeks.iter().map(|it| views::agent_week(planner, it, agent_id, false)).collect(),

@@ -149,7 +149,7 @@ impl RosterService for RosterApi {
     ) -> Answer<wire::PublishRosterResponse> {
         let wire::PublishRosterRequest { staff_group_id, week, author } = request.into_inner();
         let week = self.editable(&staff_group_id, &week)?;
-        self.decide(move |planner| Ok(vec![planner.publish(&week, author)?])).await?;
+        self.decide(move |planner| planner.publish(&week, author)).await?;
         Ok(Response::new(wire::PublishRosterResponse {}))
     }
 

@@ -69,13 +69,13 @@ impl WeekTarget {
 
 impl Planner<'_> {
     pub fn hours(&self, week: &Week, agent_id: &AgentId, draft: bool) -> WeekHours {
-        let (target, work) = (self.target(week, agent_id), self.work(week, agent_id, draft));
         let drafted = draft && self.roster(week).draft.is_some();
+        let (target, work) = (self.target(week, agent_id), self.work(week, agent_id, drafted));
         let balance = |carried: Millis| {
             let member = self.group_at(agent_id, week.midnight(0)) == Some(&week.staff_group_id);
             carried + target.change(work, (drafted && member) || self.was_rostered(agent_id, week.monday))
         };
-        let shifts = self.shifts_around(week, agent_id, draft);
+        let shifts = self.shifts_around(week, agent_id, drafted);
         let at_work: Millis = shifts.into_iter().filter(|it| week.contains(it.from)).map(Shift::work).sum();
         WeekHours {
             work: at_work,

@@ -1,6 +1,6 @@
 //! Judges and changes the roster of a week.
 
-use std::collections::BTreeSet;
+use std::collections::{BTreeMap, BTreeSet};
 
 use jiff::civil::Date;
 use jiff::tz::TimeZone;
@@ -14,7 +14,7 @@ use trunkline_model::vocabulary::{AgentId, Millis, StaffGroupId, Timestamp, Work
 use super::check::{AgentLimits, Rule, Violation};
 use super::hours::WeekTarget;
 use super::leave::{LeaveCache, with_leave};
-use super::records::{SHIFT_LENGTH_MAX, WeekRoster};
+use super::records::{SHIFT_LENGTH_MAX, ShiftVersion, WeekRoster};
 use super::rosters::{Rosters, RowCache};
 use super::week::{MARGIN_DAY_COUNT, Week, instant, local};
 use super::{Rejection, breaks};
@@ -82,6 +82,11 @@ impl<'a> Planner<'a> {
     /// The week of an instant.
     pub fn week_at(&self, staff_group_id: &StaffGroupId, at: Timestamp) -> Result<Week, Rejection> {
         self.week(staff_group_id, &local(&self.zone, at).date().to_string())
+    }
+
+    /// As [`Planner::week_at`], also for a staff group that has been removed and still has published shifts.
+    pub fn any_week_at(&self, staff_group_id: &StaffGroupId, at: Timestamp) -> Option<Week> {
+        Week::new(staff_group_id.clone(), local(&self.zone, at).date(), self.zone.clone()).ok()
     }
 
     pub fn roster(&self, week: &Week) -> &WeekRoster {
@@ -189,7 +194,7 @@ impl<'a> Planner<'a> {
     ///
     /// # Errors
     /// When there is no draft, or it breaks a rule.
-    pub fn publish(&self, week: &Week, author: String) -> Result<WorkforceFact, Rejection> {
+    pub fn publish(&self, week: &Week, author: String) -> Result<Vec<WorkforceFact>, Rejection> {
         let roster = self.roster(week);
         roster.draft.as_ref().ok_or(Rejection::NoDraft)?;
         let (mut violations, before) = (self.violations(week, true), self.violations(week, false));
@@ -206,8 +211,28 @@ impl<'a> Planner<'a> {
         if !violations.is_empty() {
             return Err(Rejection::RulesBroken(violations));
         }
+        let mut replaced: BTreeMap<&StaffGroupId, Vec<Shift>> = BTreeMap::new();
+        for agent_id in self.members(week) {
+            let published = self.rosters.shifts_of(agent_id, week.midnight(0), week.midnight(7));
+            for it in published.filter(|it| self.replaces(week, it)) {
+                replaced.entry(&it.staff_group_id).or_default().push(it.shift.clone());
+            }
+        }
+        let removal = |(staff_group_id, shifts): (&StaffGroupId, _)| {
+            shifts_changed(&week.of_group(staff_group_id), true, shifts, Vec::new(), &author)
+        };
+        let mut facts = Vec::from_iter(replaced.into_iter().map(removal));
         let (staff_group_id, week) = (week.staff_group_id.clone(), week.monday.to_string());
-        Ok(WorkforceFact::RosterPublished { staff_group_id, week, author })
+        facts.push(WorkforceFact::RosterPublished { staff_group_id, week, author });
+        Ok(facts)
+    }
+
+    /// Whether publishing a week removes a coming shift of a removed staff group, whose roster can no longer be edited.
+    fn replaces(&self, week: &Week, ShiftVersion { staff_group_id, shift, .. }: &ShiftVersion) -> bool {
+        week.contains(shift.from)
+            && self.now < shift.from
+            && self.directory.staff_group(staff_group_id, shift.from).is_none()
+            && *staff_group_id != week.staff_group_id
     }
 
     /// Checks the form of a new shift, gives one without a break the breaks that it needs, and adds its agent's leave.
@@ -303,6 +328,7 @@ impl<'a> Planner<'a> {
         let published = self.rosters.shifts_of(agent_id, from, to);
         let others =
             published.filter(|it| it.staff_group_id != week.staff_group_id || !week.contains(it.shift.from));
+        let others = others.filter(|it| !(draft && self.replaces(week, it)));
         let mut shifts: Vec<&Shift> =
             others.map(|it| &it.shift).chain(self.roster(week).shifts_of(agent_id, draft)).collect();
         shifts.sort_by_key(|it| it.from);

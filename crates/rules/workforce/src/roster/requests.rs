@@ -255,9 +255,11 @@ impl<'a> Planner<'a> {
         }
     }
 
-    /// Whether a swap waits for an answer, and its shift is not over.
+    /// Whether a swap waits for an answer, its shift is not over, and its staff group still exists.
     pub fn is_open(&self, swap: &Swap) -> bool {
-        matches!(swap.status, Requested | Accepted) && self.now < swap.terms.shift().to
+        matches!(swap.status, Requested | Accepted)
+            && self.now < swap.terms.shift().to
+            && !matches!(self.week_of(&swap.terms), Err(Rejection::UnknownStaffGroup(_)))
     }
 
     /// The rules that a swap would break now.

@@ -36,6 +36,11 @@ impl Week {
         Ok(Self { staff_group_id, monday, zone, midnights })
     }
 
+    /// The same week of another staff group.
+    pub(super) fn of_group(&self, staff_group_id: &StaffGroupId) -> Self {
+        Self { staff_group_id: staff_group_id.clone(), ..self.clone() }
+    }
+
     /// The start of a day of the week or of its margins.
     pub fn midnight(&self, day: i32) -> Timestamp {
         self.midnights[(day + MARGIN_DAY_COUNT) as usize]

@@ -78,7 +78,7 @@ impl Planner<'_> {
         let mut weeks: Vec<Week> = Vec::new();
         for (group, at) in published.chain(drafted) {
             if !weeks.iter().any(|it| it.contains(at) && it.staff_group_id == *group) {
-                weeks.extend(self.week_at(group, at).ok());
+                weeks.extend(self.any_week_at(group, at));
             }
         }
         weeks

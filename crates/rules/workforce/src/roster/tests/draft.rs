@@ -76,8 +76,7 @@ fn drafting_again_leaves_a_good_published_roster_as_it_is() {
     let mut centre = Centre::new(germany());
     let week = centre.week();
     let first = solve(&mut centre, &need(&week, 1), 1);
-    let published = centre.planner().publish(&week, String::new()).unwrap();
-    centre.fold([published]);
+    centre.publish_draft(&week);
     assert_eq!(solve(&mut centre, &need(&week, 1), 2), first);
 }
 

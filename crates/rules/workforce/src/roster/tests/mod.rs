@@ -234,8 +234,8 @@ impl Centre {
     }
 
     fn publish_draft(&mut self, week: &Week) {
-        let fact = self.planner().publish(week, String::new()).unwrap();
-        self.fold([fact]);
+        let facts = self.planner().publish(week, String::new()).unwrap();
+        self.fold(facts);
     }
 
     /// Records absence from one day of March to another.

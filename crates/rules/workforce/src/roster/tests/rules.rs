@@ -1,5 +1,5 @@
 use trunkline_model::facts::{Agent, DirectoryFact, StaffGroup, WorkRules};
-use trunkline_model::kernel::replay;
+use trunkline_model::kernel::{Decider as _, replay};
 use trunkline_model::samples::{id, revision};
 use trunkline_model::vocabulary::Millis;
 
@@ -230,4 +230,34 @@ fn an_agent_who_has_moved_keeps_neither_staff_group_from_publishing() {
     assert_eq!([&week, &other].map(|it| centre.planner().violations(it, false)), [[], []]);
     centre.draft(&week, centre.shifts(&week, "anna,26,08:00,12:00").unwrap());
     assert_eq!(centre.planner().violations(&week, true)[0].rule, Rule::Membership);
+}
+
+#[test]
+fn the_shifts_of_a_removed_staff_group_give_way_to_leave_and_to_the_week_of_its_successor() {
+    let mut centre = Centre::new(germany());
+    let old = centre.week();
+    centre.publish(&old, "anna,22,08:00,12:00|anna,23,08:00,12:00|ben,23,08:00,12:00|cleo,24,08:00,12:00");
+    let (anna, span) = (id("agt_anna"), (old.at(4, 480), old.at(4, 720)));
+    centre.fold([centre.planner().offer(id("swp_one"), &old, &anna, span, "").unwrap()]);
+    let mut operator = centre.directory.operator(centre.now).unwrap().clone();
+    operator.staff_groups[0].staff_group_id = id("stg_next");
+    centre.now = old.at(0, 540);
+    [revision(2, centre.now.0), DirectoryFact::OperatorDefined(operator)]
+        .iter()
+        .for_each(|it| centre.directory.evolve(it));
+    let week = centre.planner().week(&id("stg_next"), "2027-03-22").unwrap();
+    let starts = |centre: &Centre| {
+        ["agt_anna", "agt_ben", "agt_cleo"].map(|agent_id| {
+            let planner = centre.planner();
+            let shifts = planner.rosters.shifts_of(&id(agent_id), week.midnight(0), week.midnight(7));
+            Vec::from_iter(shifts.map(|it| it.shift.from))
+        })
+    };
+
+    assert_eq!(centre.planner().hours(&week, &anna, true).work, Millis(8 * HOUR));
+    assert!(!centre.planner().is_offered(&anna, span));
+    centre.record_absence("cleo", [24, 24]);
+    assert_eq!(starts(&centre), [vec![week.at(0, 480), week.at(1, 480)], vec![week.at(1, 480)], vec![]]);
+    centre.publish(&week, "anna,23,09:00,13:00");
+    assert_eq!(starts(&centre), [vec![week.at(0, 480), week.at(1, 540)], vec![], vec![]]);
 }

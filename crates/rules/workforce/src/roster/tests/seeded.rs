@@ -217,7 +217,7 @@ fn records(seed: u64) -> Vec<Record> {
             input.solve(seed, 3_000, |_| true).unwrap_or_else(|why| panic!("seed {seed}: {why}"));
         centre.draft(&week, shifts.clone());
         let published = centre.planner().publish(&week, String::new());
-        centre.fold([published.unwrap_or_else(|why| panic!("seed {seed}: {why}"))]);
+        centre.fold(published.unwrap_or_else(|why| panic!("seed {seed}: {why}")));
         for (agent, record) in agents.iter().zip(&mut records) {
             record.shifts.extend(shifts.iter().filter(|it| it.agent_id == agent.agent_id).cloned());
             record.shifts.sort();
