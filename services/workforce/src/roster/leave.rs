@@ -10,7 +10,7 @@ use trunkline_workforce_rules::roster::{
     LeaveBalance, LeaveDay, LeaveLimits, LeaveOrigin, LeaveRequest, Planner, Rejection,
 };
 
-use super::{RosterApi, views};
+use super::{RosterApi, refused, views};
 use crate::api::{id, optional_id};
 
 impl RosterApi {
@@ -29,9 +29,15 @@ impl RosterApi {
             minutes: part_day.map(|it| [it.start_minute, it.end_minute]),
         };
         let absence_id = self.mint(AbsenceId::from_name)?;
-        let request_id = absence_id.to_string();
-        self.decide(move |planner| planner.request_leave(absence_id, &request, origin, &author)).await?;
-        Ok(request_id)
+        let decided = self.context.decide_and_answer(move |rows, directory, now| {
+            let planner = Planner::new(rows, directory, now);
+            if let Some(earlier) = planner.repeated(&request, origin) {
+                return Ok((Vec::new(), earlier.to_string()));
+            }
+            let request_id = absence_id.to_string();
+            Ok((planner.request_leave(absence_id, &request, origin, &author).map_err(refused)?, request_id))
+        });
+        decided.await
     }
 }
 

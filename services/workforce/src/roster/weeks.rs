@@ -232,6 +232,7 @@ impl RosterService for RosterApi {
             let week = planner.week_at(&staff_group_id, span.0)?;
             offers
                 .into_iter()
+                .filter(|(agent_id, _)| !planner.is_offered(agent_id, span))
                 .map(|(agent_id, swap_id)| planner.offer(swap_id, &week, &agent_id, span, &author))
                 .collect()
         })

@@ -61,7 +61,7 @@ pub struct ShiftVersion {
 }
 
 /// Leave, requested or granted.
-#[derive(Debug, Clone)]
+#[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Absence {
     pub agent_id: AgentId,
     pub from: Timestamp,

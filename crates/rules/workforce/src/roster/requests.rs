@@ -175,6 +175,15 @@ impl<'a> Planner<'a> {
         Ok(WorkforceFact::ShiftOffered { swap_id, staff_group_id, shift, author: author.to_owned() })
     }
 
+    /// Whether an agent has an open offer of this span.
+    pub fn is_offered(&self, agent_id: &AgentId, span: (Timestamp, Timestamp)) -> bool {
+        let alike = |it: &Shift| it.agent_id == *agent_id && (it.from, it.to) == span;
+        let mut swaps = self.rosters.swaps_after(span.0).into_iter().map(|it| it.1);
+        swaps.any(|it| {
+            matches!(&it.terms, SwapTerms::Extra { shift, .. } if alike(shift)) && self.is_open(&it)
+        })
+    }
+
     /// An agent accepts or declines a request to it, or withdraws its own.
     ///
     /// # Errors

@@ -436,3 +436,24 @@ people:
     }
     cluster.stop();
 }
+
+#[test]
+fn a_repeated_absence_or_offer_changes_nothing() {
+    let (dir, day) = (TempDir::new().unwrap(), crate::support::today("UTC") + 14.days());
+    let cluster = Cluster::start(&dir.path().join("data"), &[]);
+    cluster.apply_text(dir.path(), &document());
+    let absence = json!({"firstDate": day.to_string(), "lastDate": day.to_string()});
+    let at = |hour| day.at(hour, 0, 0, 0).in_tz("UTC").unwrap().timestamp().as_millisecond().to_string();
+    let offer = json!({"agentIds": ["agt_ben"], "fromMs": at(8), "toMs": at(12)});
+
+    let [first, second] = [(); 2].map(|()| {
+        until("the agents", || cluster.post("/v1/staff-groups/stg_all/offers", &offer));
+        cluster.post("/v1/agents/agt_anna/absences", &absence).unwrap()
+    });
+
+    assert_eq!(first["requestId"], second["requestId"]);
+    let request_count =
+        |agent| list(&cluster.get(&format!("/v1/agents/{agent}/shifts")).unwrap(), "requests").len();
+    assert_eq!(["agt_anna", "agt_ben"].map(request_count), [1, 1]);
+    cluster.stop();
+}

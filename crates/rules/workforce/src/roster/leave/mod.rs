@@ -95,6 +95,21 @@ impl<'a> Planner<'a> {
         Ok([vec![requested], granted].concat())
     }
 
+    /// The approved leave that a planner's request only repeats. A copy would stay when that is cancelled.
+    pub fn repeated(&self, request: &LeaveRequest, origin: LeaveOrigin) -> Option<&AbsenceId> {
+        let (from, to) = self.leave_span(request).ok().filter(|_| origin != LeaveOrigin::Agent)?;
+        let approved = Absence {
+            agent_id: request.agent_id.clone(),
+            from,
+            to,
+            status: Approved,
+            leave_type_id: request.leave_type_id.clone(),
+            part_day: request.minutes.is_some(),
+        };
+        let same = self.rosters.leave_after(&request.agent_id, from).iter().find(|it| it.absence == approved);
+        same.map(|it| &it.absence_id)
+    }
+
     /// An agent's open and approved leave that overlaps a span, earliest first.
     pub fn leave_between(&self, agent_id: &AgentId, from: Timestamp, to: Timestamp) -> Vec<&Leave> {
         let mut leave = Vec::from_iter(self.rosters.leave_after(agent_id, from));

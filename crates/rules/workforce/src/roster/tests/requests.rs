@@ -3,7 +3,7 @@ use trunkline_model::samples::id;
 use trunkline_model::vocabulary::AgentId;
 
 use super::{APPROVED, Centre, RECORDED, germany};
-use crate::roster::{LeaveOrigin, Planner, Rejection, RequestId, Rule, SwapTerms, Week};
+use crate::roster::{LeaveOrigin, Planner, Rejection, RequestId, Rule, SwapTerms, Verdict, Week};
 
 fn centre() -> Centre {
     let mut centre = Centre::new(germany());
@@ -86,6 +86,7 @@ fn an_extra_shift_goes_to_agents_who_are_free_and_rested_and_counts_once_accepte
     let candidates = centre.planner().candidates(&week, span, &[]).unwrap();
     assert_eq!(Vec::from_iter(candidates.iter().map(|it| it.agent_id)), [&anna, &cleo]);
     run(&mut centre, |it| Ok(vec![it.offer(id("swp_one"), &week, &cleo, span, "")?])).unwrap();
+    assert_eq!([&anna, &cleo].map(|it| centre.planner().is_offered(it, span)), [false, true]);
     let scheduled = |centre: &Centre| centre.scheduled(&week, false)[2 * 96 + 32];
     assert_eq!(scheduled(&centre), 0);
     run(&mut centre, |it| it.answer(&cleo, &RequestId::Swap(id("swp_one")), true, "")).unwrap();
@@ -147,4 +148,18 @@ fn only_the_agent_and_a_planner_learn_that_leave_prevents_a_swap() {
     run(&mut centre, |it| it.answer(&anna, &request, false, "")).unwrap();
     let own = centre.planner().request_swap(id("swp_two"), (&anna, start(0)), (&ben, Some(start(1))), "");
     assert!(matches!(own, Err(Rejection::RulesBroken(it)) if it[0].rule == Rule::Absence));
+}
+
+#[test]
+fn an_absence_is_recorded_again_only_after_it_was_cancelled() {
+    let mut centre = centre();
+    let first = centre.record_absence("anna", [23, 24]);
+    let repeats =
+        |centre: &Centre, text: &str| centre.planner().repeated(&super::leave(text), RECORDED).is_some();
+    assert!(repeats(&centre, "anna 2027-03-23 2027-03-24"));
+    assert!(
+        !repeats(&centre, "anna 2027-03-23 2027-03-25") && !repeats(&centre, "ben 2027-03-23 2027-03-24")
+    );
+    centre.decide("anna", &first, Verdict::Declined).unwrap();
+    assert!(!repeats(&centre, "anna 2027-03-23 2027-03-24"));
 }
