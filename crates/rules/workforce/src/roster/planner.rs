@@ -138,7 +138,7 @@ impl<'a> Planner<'a> {
     /// Removes shifts from the draft, by agent and start, and adds others. The draft may break rules.
     ///
     /// # Errors
-    /// When a shift is malformed, or one to remove is gone.
+    /// When a shift is malformed, or one to remove is gone or has changed.
     pub fn change(
         &self,
         week: &Week,
@@ -152,7 +152,11 @@ impl<'a> Planner<'a> {
         }
         let present = |it: &Shift| {
             let found = roster.shifts_of(&it.agent_id, true).find(|shift| shift.from == it.from);
-            found.cloned().ok_or_else(|| Rejection::ShiftGone(it.agent_id.clone()))
+            // A copy with activities is what the planner saw. Another planner may have changed the shift since.
+            let seen = |shift: &&Shift| {
+                it.activities.is_empty() || (it.to, &it.activities) == (shift.to, &shift.activities)
+            };
+            found.filter(seen).cloned().ok_or_else(|| Rejection::ShiftGone(it.agent_id.clone()))
         };
         let mut removed: Vec<Shift> = removed.iter().map(present).collect::<Result<_, _>>()?;
         let added: Vec<Shift> =

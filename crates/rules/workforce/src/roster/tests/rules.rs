@@ -1,3 +1,4 @@
+use trunkline_model::facts::workforce::Shift;
 use trunkline_model::facts::{Agent, DirectoryFact, StaffGroup, WorkRules};
 use trunkline_model::kernel::{Decider as _, replay};
 use trunkline_model::samples::{id, revision};
@@ -260,4 +261,18 @@ fn the_shifts_of_a_removed_staff_group_give_way_to_leave_and_to_the_week_of_its_
     assert_eq!(starts(&centre), [vec![week.at(0, 480), week.at(1, 480)], vec![week.at(1, 480)], vec![]]);
     centre.publish(&week, "anna,23,09:00,13:00");
     assert_eq!(starts(&centre), [vec![week.at(0, 480), week.at(1, 540)], vec![], vec![]]);
+}
+
+#[test]
+fn an_edit_of_a_shift_that_has_changed_since_it_was_read_is_refused() {
+    let mut centre = Centre::new(germany());
+    let week = centre.week();
+    let seen = centre.shifts(&week, "anna,22,08:00,16:30").unwrap();
+    centre.draft(&week, centre.shifts(&week, "anna,22,08:00,16:30,,,,,09:00-10:00").unwrap());
+    let remove =
+        |shifts: &[Shift]| centre.planner().change(&week, shifts, Vec::new(), String::new()).map(drop);
+
+    assert_eq!(remove(&seen), Err(Rejection::ShiftGone(id("agt_anna"))));
+    assert_eq!(remove(&Vec::from_iter(centre.planner().roster(&week).shifts(true).iter().cloned())), Ok(()));
+    assert_eq!(remove(&[Shift { activities: Vec::new(), ..seen[0].clone() }]), Ok(()));
 }
