@@ -105,11 +105,15 @@ impl Planner<'_> {
         SkillMap::new(self.directory, self.now, &week.staff_group_id, agent_ids, midnights)
     }
 
-    /// The cover of the draft or the published roster. The previous Sunday's night shifts count too.
+    /// The cover of the draft or the published roster. The previous Sunday's night shifts count too, and a removed agent's
+    /// coming shifts do not.
     pub fn cover<'a>(&self, week: &'a Week, need: &'a Need, draft: bool) -> Cover<'a> {
         let mut scheduled = vec![0; (week.midnight(7).since(week.midnight(0)).0 / QUARTER.0) as usize];
         let mut skilled = vec![scheduled.clone(); need.counts.len()];
-        for shift in self.neighbours(week).into_iter().chain(self.roster(week).shifts(draft)) {
+        let staffed =
+            |it: &&Shift| it.from <= self.now || self.directory.agent(&it.agent_id, it.from).is_some();
+        for shift in self.neighbours(week).into_iter().chain(self.roster(week).shifts(draft)).filter(staffed)
+        {
             count(week, &mut scheduled, shift, 1);
             need.count(week, &mut skilled, shift, 1);
         }

@@ -1,5 +1,5 @@
 use trunkline_model::facts::workforce::Shift;
-use trunkline_model::facts::{Agent, DirectoryFact, StaffGroup, WorkRules};
+use trunkline_model::facts::{Agent, DefinitionKind, DirectoryFact, StaffGroup, WorkRules};
 use trunkline_model::kernel::{Decider as _, replay};
 use trunkline_model::samples::{id, revision};
 use trunkline_model::vocabulary::Millis;
@@ -275,4 +275,19 @@ fn an_edit_of_a_shift_that_has_changed_since_it_was_read_is_refused() {
     assert_eq!(remove(&seen), Err(Rejection::ShiftGone(id("agt_anna"))));
     assert_eq!(remove(&Vec::from_iter(centre.planner().roster(&week).shifts(true).iter().cloned())), Ok(()));
     assert_eq!(remove(&[Shift { activities: Vec::new(), ..seen[0].clone() }]), Ok(()));
+}
+
+#[test]
+fn a_removed_agents_coming_shifts_are_no_cover() {
+    let mut centre = Centre::new(germany());
+    let week = centre.week();
+    centre.publish(&week, "anna,22,08:00,12:00|anna,24,08:00,12:00|ben,24,08:00,12:00");
+    centre.now = week.midnight(1);
+    [
+        revision(2, centre.now.0),
+        DirectoryFact::DefinitionRetired { kind: DefinitionKind::Agent, key: "agt_anna".to_owned() },
+    ]
+    .iter()
+    .for_each(|it| centre.directory.evolve(it));
+    assert_eq!([0, 2].map(|day| centre.scheduled(&week, false)[96 * day + 32]), [1, 1]);
 }
