@@ -11,7 +11,7 @@ use trunkline_model::facts::workforce::WorkforceFact;
 use trunkline_model::vocabulary::Cell;
 use trunkline_runtime::grpc::{RejectionKind, status_of};
 use trunkline_workforce_api::v1::{SolverPriority, SolverStatus, StartSolverRequest};
-use trunkline_workforce_rules::roster::{Overtime, Priority, Rejection, SolverInput, SolverOptions, Week};
+use trunkline_workforce_rules::roster::{Overtime, Priority, SolverInput, SolverOptions, Week};
 
 use super::{RosterApi, refused};
 use crate::api::{blocking, invalid};
@@ -128,11 +128,7 @@ impl RosterApi {
         let (solved, input) = blocking(solve).await?;
         let (shifts, move_count) = solved.map_err(refused)?;
         self.decide(move |planner| {
-            if !input.is_current(planner) {
-                return Err(Rejection::NotPossible(
-                    "a swap or leave changed the week while the solver ran: draft it again",
-                ));
-            }
+            let shifts = input.updated(planner, shifts);
             let (staff_group_id, week) = (week.staff_group_id, week.monday.to_string());
             Ok(vec![WorkforceFact::RosterDrafted {
                 staff_group_id,

@@ -13,14 +13,15 @@ mod wishes;
 use std::collections::{BTreeMap, BTreeSet};
 
 use trunkline_model::facts::WorkRules;
-use trunkline_model::facts::workforce::Shift;
-use trunkline_model::vocabulary::{AgentId, Millis, Timestamp};
+use trunkline_model::facts::workforce::{RequestStatus, Shift};
+use trunkline_model::vocabulary::{AgentId, Millis};
 use trunkline_solver::{Choice, Demand, Problem, ShiftType};
 
 use self::break_times::{PlannedShift, move_breaks};
 use self::person::PersonInput;
 use self::wishes::{Wishes, start_minute};
 use super::check::{AgentLimits, length_problems};
+use super::leave::with_leave;
 use super::patterns::at_night;
 use super::planner::SHIFT_COUNT_MAX;
 use super::{Need, Planner, QUARTER, Rejection, Week};
@@ -85,8 +86,6 @@ pub struct SolverInput {
 struct PlannedAgent {
     agent_id: AgentId,
     rules: WorkRules,
-    leave: Vec<(Timestamp, Timestamp)>,
-    part_leave: Vec<(Timestamp, Timestamp)>,
     /// The shifts that are placed before the search: those of its pattern, and those with leave in them.
     fixed: Vec<Shift>,
     /// The published shifts that may stay as they are, by day.
@@ -227,13 +226,21 @@ impl SolverInput {
         (self.agents.len() as u64 * 50_000).clamp(500_000, 15_000_000)
     }
 
-    /// Whether the published shifts and the approved leave are still those of the input.
-    pub fn is_current(&self, planner: &Planner<'_>) -> bool {
-        let same_leave = |it: &PlannedAgent| {
-            planner.leave_around(&self.week, &it.agent_id) == it.leave
-                && planner.part_leave_around(&self.week, &it.agent_id) == it.part_leave
-        };
-        planner.roster(&self.week).published == self.published && self.agents.iter().all(same_leave)
+    /// Brings a solution up to date with the swaps and the leave that were approved during the run, as an open draft would be.
+    pub fn updated(&self, planner: &Planner<'_>, mut shifts: Vec<Shift>) -> Vec<Shift> {
+        let (week, published) = (&self.week, &planner.roster(&self.week).published);
+        let added = Vec::from_iter(published.difference(&self.published));
+        shifts.retain(|it| {
+            let same_day =
+                |new: &&Shift| new.agent_id == it.agent_id && week.day_of(new.from) == week.day_of(it.from);
+            let gone = self.published.contains(it) && !published.contains(it);
+            let leave = planner.leave(&it.agent_id, RequestStatus::Approved, it.from, it.from + Millis(1));
+            !gone && !added.iter().any(same_day) && (leave.is_empty() || published.contains(it))
+        });
+        let coming = shifts.iter_mut().filter(|it| planner.now < it.to);
+        coming.for_each(|it| *it = with_leave(it, &planner.part_leave_around(week, &it.agent_id)));
+        shifts.extend(added.into_iter().cloned());
+        shifts
     }
 
     /// Drafts the week, and returns its shifts and the moves tried. `go_on` is that of [`trunkline_solver::solve`].

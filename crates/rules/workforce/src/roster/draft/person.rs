@@ -99,8 +99,7 @@ impl PersonInput<'_> {
             leave_days: (-7..14).filter(|day| limits.on_leave(week.midnight(*day))).collect(),
             start,
         };
-        let AgentLimits { rules, leave, part_leave, .. } = limits.clone();
-        (person, PlannedAgent { agent_id: agent_id.clone(), rules, leave, part_leave, fixed, reusable })
+        (person, PlannedAgent { agent_id: agent_id.clone(), rules: limits.rules.clone(), fixed, reusable })
     }
 
     /// Adds the cost of each choice of an open day. Returns the choice that keeps the day's published shift, and that shift.

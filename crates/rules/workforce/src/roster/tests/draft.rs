@@ -3,8 +3,8 @@ use trunkline_model::facts::workforce::Shift;
 use trunkline_model::samples::id;
 use trunkline_model::vocabulary::{Millis, Timestamp};
 
-use super::{Centre, HOUR, germany};
-use crate::roster::{QUARTER, Rule, SolverOptions, Week};
+use super::{Centre, HOUR, RECORDED, germany};
+use crate::roster::{QUARTER, RequestId, Rule, SolverOptions, Week};
 
 /// So many agents from 06:00 to 22:00 on each day.
 fn need(week: &Week, agent_count: u32) -> Vec<u32> {
@@ -111,4 +111,32 @@ fn a_week_for_a_thousand_agents_is_legal_and_covers_a_need_that_their_hours_just
     let missing: u32 =
         needed.iter().zip(scheduled).map(|(needed, scheduled)| needed.saturating_sub(scheduled as u32)).sum();
     assert!(missing * 50 < needed.iter().sum(), "{missing} quarter-hours are uncovered");
+}
+
+#[test]
+fn leave_and_an_extra_shift_that_come_during_a_run_are_applied_to_its_result() {
+    let mut centre = Centre::new(germany());
+    let (week, cleo) = (centre.week(), id("agt_cleo"));
+    let input = centre
+        .planner()
+        .solver_input(&week, &centre.need(&week, &need(&week, 1)), SolverOptions::default())
+        .unwrap();
+    let solved = centre
+        .shifts(&week, "anna,22,08:00,12:00|anna,23,08:00,12:00|ben,22,08:00,12:00|cleo,24,08:00,12:00")
+        .unwrap();
+    centre.record_absence("anna", [22, 22]);
+    centre.add_leave("ben 2027-03-22 08:00-09:00", RECORDED).unwrap();
+    centre.fold([centre
+        .planner()
+        .offer(id("swp_one"), &week, &cleo, (week.at(2, 780), week.at(2, 1_020)), "")
+        .unwrap()]);
+    centre.fold(centre.planner().answer(&cleo, &RequestId::Swap(id("swp_one")), true, "").unwrap());
+
+    centre.draft(&week, input.updated(&centre.planner(), solved));
+
+    assert_eq!(
+        ["anna", "ben", "cleo"].map(|it| centre.texts(&week, it, true).join("|")),
+        ["08:00-12:00", "08:00-12:00 Leave 08:00-09:00", "13:00-17:00"]
+    );
+    assert_eq!(centre.planner().violations(&week, true), []);
 }
