@@ -1,1 +1,0 @@
-export{t as Callbacks,n as NextCallbacks}from"./Callbacks-DVzSvTC5.js";

@@ -1,0 +1,1 @@
+export{t as EarlierThread}from"./EarlierThread-CBejjpYh.js";

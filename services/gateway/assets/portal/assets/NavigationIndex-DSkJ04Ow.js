@@ -1,1 +1,0 @@
-export{n as StandaloneIndex}from"./NavigationIndex-D_NyMd0T.js";

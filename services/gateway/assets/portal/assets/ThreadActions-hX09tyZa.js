@@ -1,1 +1,0 @@
-export{t as CompleteAsSpam,n as SplitMail}from"./threadActions-BSB9QHi6.js";

@@ -1,1 +1,0 @@
-export{a as MergedThreads}from"./threadActions-BSB9QHi6.js";
