@@ -47,6 +47,10 @@ test('all contacts, with the search', async ({ signIn }) => {
   await save(page, 'contacts');
 });
 
+test('the week’s roster', async ({ signIn }) => {
+  await save(await signIn('supervisor', '/schedule'), 'schedule');
+});
+
 test('the checklist', async ({ signIn }) => {
   await save(await signIn('administrator', '/setup/start'), 'start');
 });
