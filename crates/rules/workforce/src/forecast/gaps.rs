@@ -30,8 +30,13 @@ pub(super) fn gaps(days: &[Day<'_>]) -> BTreeSet<Date> {
     let missing =
         |run: &[Day<'_>]| run.iter().map(|it| (usual[weekday(it.date)] - 1.0).max(0.0)).sum::<f64>();
     let runs = days.split(|it| it.demand.total() > 0.0).filter(|run| missing(run) >= GAP_COUNT_MIN);
-    let open = |date: &Date| busy(weekday(*date)).nth(1).is_some();
-    runs.flatten().map(|it| it.date).filter(open).collect()
+    let seen = |day: &Day<'_>, count: usize| busy(weekday(day.date)).nth(count - 1).is_some();
+    // One busy day of a weekday may have been an exception, but not in a run that is a gap anyway.
+    let in_gap = |run: &[Day<'_>]| {
+        let certain = run.len() >= 7 || run.iter().any(|it| seen(it, 2));
+        Vec::from_iter(run.iter().filter(|it| certain && seen(it, 1)).map(|it| it.date))
+    };
+    runs.flat_map(in_gap).collect()
 }
 
 /// The days of one weekday without those on which the log has a gap or a line was dead.

@@ -103,9 +103,12 @@ impl Day<'_> {
     }
 }
 
+/// The days since the first contact, without those after the end of an import. Weekdays that never had a contact are closed, and count.
 pub(super) fn history_day_count(history: &QueueHistory, origin: Date) -> i32 {
-    let first = history.range(add_days(origin, 1 - HISTORY_DAY_COUNT_MAX)..=origin).next();
-    first.map_or(0, |(first, _)| days_between(*first, origin) + 1)
+    let dates = history.range(add_days(origin, 1 - HISTORY_DAY_COUNT_MAX)..=origin).map(|it| *it.0);
+    let Some((first, last)) = dates.clone().next().zip(dates.clone().next_back()) else { return 0 };
+    let closed = |date: &Date| *date <= origin && dates.clone().all(|it| weekday(it) != weekday(*date));
+    days_between(first, last) + 1 + (1..).map(|nth| add_days(last, nth)).take_while(closed).count() as i32
 }
 
 /// The total `lead` days ahead.
@@ -116,10 +119,12 @@ pub(super) fn damped(usual: f64, recent: f64, lead: i32) -> f64 {
 impl Model {
     /// `None` with too little history.
     pub fn fit(series: &QueueSeries, days: &LocalDays<'_>, day_use: impl Fn(Date) -> DayUse) -> Option<Self> {
-        let (origin, day_count) = (days.origin, history_day_count(&days.history, days.origin));
-        if day_count < HISTORY_DAY_COUNT_MIN {
+        let origin = days.origin;
+        if history_day_count(&days.history, origin) < HISTORY_DAY_COUNT_MIN {
             return None;
         }
+        let (first, _) = days.history.range(add_days(origin, 1 - HISTORY_DAY_COUNT_MAX)..).next()?;
+        let day_count = days_between(*first, origin) + 1;
         let day = |date: Date| {
             let day_use = day_use(date);
             let scale = if let DayUse::Ordinary(factor) = day_use { factor.recip() } else { 1.0 };

@@ -113,6 +113,24 @@ fn a_day_on_which_the_clocks_change_keeps_its_profile_by_the_local_clock() {
 }
 
 #[test]
+fn empty_days_neither_complete_a_short_history_nor_lower_its_forecast() {
+    let with_gap = |day_count, ages: std::ops::RangeInclusive<i32>| {
+        let mut company = company(day_count);
+        series(&mut company).history.retain(|date, _| !ages.contains(&days_between(*date, TODAY)));
+        company
+    };
+    for (day_count, empty_count) in [(14, 1), (17, 7), (40, 30)] {
+        let company = with_gap(day_count, 1..=empty_count);
+        assert_eq!(company.run_now(start(0)).history_day_count(&id("que_a")), day_count - empty_count);
+        assert_eq!(totals(&company, 1), [0.0]);
+    }
+    assert_eq!(totals(&with_gap(18, 2..=8), 7), [320.0, 320.0, 320.0, 320.0, 320.0, 64.0, 64.0]);
+    let mut weekdays_only = company(14);
+    series(&mut weekdays_only).history.retain(|date, _| date.weekday().to_monday_one_offset() < 6);
+    assert_eq!(totals(&weekdays_only, 7), [320.0, 320.0, 320.0, 320.0, 320.0, 0.0, 0.0]);
+}
+
+#[test]
 fn a_special_day_is_forecast_like_its_weekday_and_teaches_nothing() {
     let mut company = company(28);
     let holiday = add_days(TODAY, -7);
