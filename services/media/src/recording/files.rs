@@ -79,6 +79,7 @@ impl RecordingApi {
 
     /// Makes sure that a recording is in the place, and that this node has no copy left to upload.
     async fn finished(&self, name: &RecordingName) -> Result<(), Status> {
+        self.0.wait_for_last_part(name).await;
         if self.0.in_progress(name) {
             return Err(status_of(
                 RejectionKind::FailedPrecondition,
@@ -149,11 +150,34 @@ mod tests {
     use tonic::Code;
     use trunkline_model::samples::id;
 
+    use super::super::Recording;
     use super::super::store::{RecordingStore, RecordingsConfig};
     use super::*;
 
     /// It came on 30 July 2016.
     const CONTACT: &str = "ctc_01aryz6s41tsv4rrffq69g5fav";
+
+    #[tokio::test]
+    async fn readers_wait_for_the_last_part_of_a_recording_that_has_ended() {
+        let dir = tempfile::tempdir().unwrap();
+        let store = RecordingStore::open(&RecordingsConfig::default(), dir.path()).unwrap();
+        let [first, second] = [1, 2].map(|number| RecordingName::new(&id("cmp_acme"), &id(CONTACT), number));
+        let audio = async || decrypt(&store.get(&first).await.unwrap().unwrap(), &store.key(&first)).unwrap();
+        let mut writer = store.create(&first).await.unwrap();
+        writer.write(vec![7; 64], false).await.unwrap();
+        assert_eq!(audio().await.len(), 64, "one that is under way is read at once");
+
+        writer.end_token().cancel();
+        let slow_disk = async move {
+            tokio::time::sleep(std::time::Duration::from_millis(200)).await;
+            writer.write(vec![7; 64], true).await.unwrap();
+        };
+        assert_eq!(tokio::join!(audio(), slow_disk).0.len(), 128);
+
+        // On this one thread, the recorder cannot run between the end and the request.
+        drop(Recording::begin(&store, &id("cmp_acme"), &id(CONTACT), 2, async {}).await.unwrap());
+        RecordingApi(store.clone(), Default::default()).finished(&second).await.unwrap();
+    }
 
     #[tokio::test]
     async fn a_transcript_is_encrypted_beside_its_redacted_recording_and_deleted_with_it() {

@@ -57,7 +57,7 @@ impl Recording {
         let writer = store.create(&name).await?;
         let (caller, caller_packets) = mpsc::channel(PACKET_COUNT_MAX);
         let (others, other_packets) = mpsc::channel(PACKET_COUNT_MAX);
-        let stop = CancellationToken::new();
+        let stop = writer.end_token();
         let packets = [(Side::Caller, caller_packets), (Side::Others, other_packets)];
         let recorder = Recorder { writer, track, packets, stop: stop.clone() };
         tokio::spawn(async move {

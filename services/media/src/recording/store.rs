@@ -1,7 +1,7 @@
 //! The store of call recordings and voicemail. A recording in progress is on the disk of its node; a finished one moves to the configured location, and
 //! is deleted there when its company's retention period ends.
 
-use std::collections::BTreeSet;
+use std::collections::{BTreeMap, BTreeSet};
 use std::ops::Range;
 use std::path::{Path, PathBuf};
 use std::sync::Arc;
@@ -12,6 +12,7 @@ use bytes::Bytes;
 use parking_lot::Mutex;
 use serde::Deserialize;
 use tokio::sync::Notify;
+use tokio_util::sync::CancellationToken;
 use tracing::{info, warn};
 use trunkline_directory_rules::Directory;
 use trunkline_model::stores::{RecordingPath, VOICEMAIL, beside};
@@ -142,10 +143,18 @@ struct Inner {
     master: MasterKey,
     spool: PathBuf,
     place: Arc<dyn Place>,
-    in_progress: Mutex<BTreeSet<RecordingName>>,
+    in_progress: Mutex<BTreeMap<RecordingName, Progress>>,
     finished: Notify,
     /// Held while files leave the spool.
     uploading: tokio::sync::Mutex<()>,
+}
+
+/// The state of a recording that has a writer.
+#[derive(Clone, Default)]
+struct Progress {
+    /// No more audio comes, and the last seconds may still be in memory.
+    ended: CancellationToken,
+    written: CancellationToken,
 }
 
 impl RecordingStore {
@@ -200,12 +209,21 @@ impl RecordingStore {
     }
 
     fn reserve(&self, name: &RecordingName) -> RecordingWriter {
-        self.0.in_progress.lock().insert(name.clone());
-        RecordingWriter { store: self.clone(), name: name.clone(), file: None }
+        let progress = Progress::default();
+        self.0.in_progress.lock().insert(name.clone(), progress.clone());
+        RecordingWriter { store: self.clone(), name: name.clone(), file: None, progress }
     }
 
     pub fn in_progress(&self, name: &RecordingName) -> bool {
-        self.0.in_progress.lock().contains(name)
+        self.0.in_progress.lock().contains_key(name)
+    }
+
+    /// Waits for the last part of a recording that has ended. A call does not wait for the disk, so its `RecordingEnded` may be read first.
+    pub async fn wait_for_last_part(&self, name: &RecordingName) {
+        let progress = self.0.in_progress.lock().get(name).cloned();
+        if let Some(progress) = progress.filter(|it| it.ended.is_cancelled()) {
+            progress.written.cancelled().await;
+        }
     }
 
     /// Stores audio in place of the plain file `source`, which is removed once the copy is durable. Blocks.
@@ -223,11 +241,12 @@ impl RecordingStore {
         copy.and_then(|()| std::fs::remove_file(source)).inspect_err(|_| drop(std::fs::remove_file(&path)))
     }
 
-    /// A recording, encrypted, as far as it was written. `None` when there is none.
+    /// A recording, encrypted: whole once it has ended, and before that as far as it was written. `None` when there is none.
     ///
     /// # Errors
     /// When the place or the disk cannot be read.
     pub async fn get(&self, name: &RecordingName) -> Result<Option<Bytes>, PlaceError> {
+        self.wait_for_last_part(name).await;
         if let Some(file) = self.uploaded(name).await? {
             return Ok(Some(file));
         }
@@ -418,9 +437,15 @@ pub(crate) struct RecordingWriter {
     name: RecordingName,
     /// `None` during a write, and after one that failed.
     file: Option<EncryptingWriter>,
+    progress: Progress,
 }
 
 impl RecordingWriter {
+    /// Cancel this when no more audio comes. From then on, readers wait until the writer is dropped.
+    pub(super) fn end_token(&self) -> CancellationToken {
+        self.progress.ended.clone()
+    }
+
     /// Appends audio. After the last part the file is durable.
     pub(super) async fn write(&mut self, audio: Vec<u8>, last: bool) -> io::Result<()> {
         let mut file = self.file.take().ok_or_else(|| io::Error::other("an earlier write failed"))?;
@@ -439,6 +464,7 @@ impl RecordingWriter {
 impl Drop for RecordingWriter {
     fn drop(&mut self) {
         self.store.0.in_progress.lock().remove(&self.name);
+        self.progress.written.cancel();
         self.store.0.finished.notify_one();
     }
 }
