@@ -13,6 +13,8 @@ pub enum IdKind {
     Contact,
     Offer,
     Thread,
+    /// A request for leave, a swap or an offer of a shift.
+    ShiftRequest,
     /// Any other object of one company.
     CompanyRecord,
     /// An object of one agent, and of no company.
@@ -22,7 +24,7 @@ pub enum IdKind {
 }
 
 /// The nouns of id fields. A field may put a role before its noun, as in `to_queue_id`.
-const NOUNS: [(IdKind, &[&str]); 12] = [
+const NOUNS: [(IdKind, &[&str]); 13] = [
     (IdKind::Company, &["company"]),
     (IdKind::Queue, &["queue"]),
     (IdKind::Campaign, &["campaign"]),
@@ -33,7 +35,8 @@ const NOUNS: [(IdKind, &[&str]); 12] = [
     (IdKind::Contact, &["contact"]),
     (IdKind::Offer, &["offer"]),
     (IdKind::Thread, &["thread"]),
-    (IdKind::AgentRecord, &["request", "session"]),
+    (IdKind::ShiftRequest, &["request"]),
+    (IdKind::AgentRecord, &["session"]),
     (IdKind::CompanyRecord, COMPANY_RECORDS),
 ];
 #[rustfmt::skip]
@@ -109,6 +112,8 @@ pub enum Resolver {
     ThreadParties,
     /// Agent-state has the company of each of the agent's offers.
     AgentOffers,
+    /// Workforce has the agents of a shift request. A swap also changes the shifts of a colleague, which its path does not name.
+    RequestParties,
     /// The service looks it up under the company or contact of the path, or under the principal's own agent.
     Service,
     /// The service looks it up under the agent of the path, who must therefore serve no company outside the scope.
@@ -149,6 +154,7 @@ impl Resolver {
             (_, Offer) => place.under_agent.then_some(Self::AgentOffers),
             (_, Thread | CompanyRecord) if place.under_contact => Some(Self::Service),
             (_, Thread | CompanyRecord) => place.under_agent.then_some(Self::UnsharedAgent),
+            (_, ShiftRequest) => place.under_agent.then_some(Self::RequestParties),
             (_, AgentRecord) => place.under_agent.then_some(Self::Service),
         }
     }

@@ -261,6 +261,8 @@ fn an_id_has_a_resolver_only_where_something_holds_it_to_the_limit() {
         ("thread_id", Limit::Companies, nowhere, None),
         ("lead_id", Limit::Companies, agent, Some(Resolver::UnsharedAgent)),
         ("offer_id", Limit::Companies, agent, Some(Resolver::AgentOffers)),
+        ("request_id", Limit::Teams, agent, Some(Resolver::RequestParties)),
+        ("request_id", Limit::OwnAgent, agent, Some(Resolver::Service)),
         ("to_queue_ids", Limit::Companies, agent, Some(Resolver::Directory)),
         ("agent_id", Limit::Companies, company, Some(Resolver::Directory)),
         ("agent_id", Limit::Companies, IdPlace { filter: true, ..company }, Some(Resolver::Service)),

@@ -75,7 +75,7 @@ pub(crate) async fn admit(
         return Err(outside());
     }
     let scope = principal.scope.as_ref();
-    let (mut contacts, mut threads) = (BTreeSet::new(), BTreeSet::new());
+    let (mut contacts, mut threads, mut shift_requests) = (BTreeSet::new(), BTreeSet::new(), BTreeSet::new());
     for (path, id) in ids(request) {
         let covered = match resolver(route, limit, &path) {
             None => false,
@@ -91,6 +91,10 @@ pub(crate) async fn admit(
             }
             Some(Resolver::ThreadParties) => {
                 threads.insert(id);
+                true
+            }
+            Some(Resolver::RequestParties) => {
+                shift_requests.insert(id);
                 true
             }
         };
@@ -128,9 +132,8 @@ pub(crate) async fn admit(
             return Err(outside());
         }
     }
-    // A swap also changes the shifts of the colleague, whom the request does not name.
-    if request.has_field_by_name("request_id") {
-        let agents = upstreams.shift_request_agents(&agent_id, &text(request, "request_id")).await?;
+    for request_id in shift_requests {
+        let agents = upstreams.shift_request_agents(&agent_id, &request_id).await?;
         if !agents.iter().all(|it| scope.covers(it)) {
             return Err(status_of(RejectionKind::NotFound, "UNKNOWN_REQUEST", "there is no such request"));
         }

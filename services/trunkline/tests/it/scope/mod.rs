@@ -30,7 +30,7 @@ const WITHOUT_OBJECT: [(&str, &str); 11] = [
     ("instance_id", "the client chooses it"),
     ("site_id", "a site is the operator's"),
     ("session_id", "a session is an agent's, and of no company"),
-    ("request_id", "a shift request is an agent's, and of no company"),
+    ("request_id", "a shift request is of no company, and `rosters` tries a swap across teams"),
     ("to_agent_id", "an agent may call any colleague"),
     ("other_agent_id", "an agent may swap with any colleague of the staff group"),
     ("item_id", "it only narrows the list of the company's own items"),
