@@ -16,7 +16,7 @@ use trunkline_workforce_api::v1 as api;
 use trunkline_workforce_rules::forecast::{
     QUARTER_HOUR, QuarterNeed, add_days, local_slot, midnight, quarter_hours,
 };
-use trunkline_workforce_rules::roster::Rosters;
+use trunkline_workforce_rules::roster::Planner;
 
 use super::history::day;
 use super::workload::Workload;
@@ -172,25 +172,25 @@ pub(super) fn bounds(workload: &Workload) -> (Timestamp, Timestamp) {
 /// The shifts of a week's roster or draft that reach into the played days.
 pub(super) struct PlayedRoster {
     pub shifts: Vec<Shift>,
-    /// The days of weeks without any shift. In other weeks, a day without one is a gap that the answer must show.
     pub unrostered: Vec<Date>,
 }
 
 impl PlayedRoster {
     pub fn new(
         workload: &Workload,
-        rosters: &Rosters<'_>,
+        planner: &Planner<'_>,
         staff_group_id: &StaffGroupId,
         draft: bool,
     ) -> Self {
-        let (from, to) = bounds(workload);
-        let unrostered = |date: &Date| {
-            let monday = add_days(*date, -i32::from(date.weekday().to_monday_zero_offset()));
-            rosters.week(staff_group_id, &monday.to_string()).shifts(draft).is_empty()
-        };
+        let ((from, to), dates) = (bounds(workload), workload.span.dates());
         Self {
-            shifts: rosters.shifts_of_group(staff_group_id, from, to, draft).into_iter().cloned().collect(),
-            unrostered: workload.span.dates().filter(unrostered).collect(),
+            shifts: planner
+                .rosters
+                .shifts_of_group(staff_group_id, from, to, draft)
+                .into_iter()
+                .cloned()
+                .collect(),
+            unrostered: dates.filter(|date| !planner.is_rostered(staff_group_id, *date, draft)).collect(),
         }
     }
 }

@@ -13,7 +13,7 @@ use trunkline_runtime::grpc::{RejectionKind, status_of};
 use trunkline_workforce_api::v1 as api;
 use trunkline_workforce_api::v1::what_if_service_server::WhatIfService;
 use trunkline_workforce_rules::forecast::{QueueSeries, StaffingRules, is_backlog};
-use trunkline_workforce_rules::roster::Rosters;
+use trunkline_workforce_rules::roster::Planner;
 use trunkline_workforce_rules::skills::SkillMap;
 
 use super::hiring;
@@ -145,8 +145,9 @@ impl WhatIfApi {
         let workload = Workload::of_group(context, &staff_group_id, span).await?;
         let (from, _) = bounds(&workload);
         let (rosters, operator, prices) = context.read(|rows, directory, now| {
+            let planner = Planner::new(rows, directory, now);
             let rosters = [false, scenario.drafted]
-                .map(|draft| PlayedRoster::new(&workload, &Rosters::new(rows), &staff_group_id, draft));
+                .map(|draft| PlayedRoster::new(&workload, &planner, &staff_group_id, draft));
             // Imported days lie before the first contract; today's stands in for them.
             let contracts = workload.companies.keys().flat_map(|it| {
                 let then = directory.contract_at(it, from);

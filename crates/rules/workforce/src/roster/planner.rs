@@ -16,7 +16,7 @@ use super::hours::WeekTarget;
 use super::leave::{LeaveCache, with_leave};
 use super::records::{SHIFT_LENGTH_MAX, ShiftVersion, WeekRoster};
 use super::rosters::{Rosters, RowCache};
-use super::week::{MARGIN_DAY_COUNT, Week, instant, local};
+use super::week::{MARGIN_DAY_COUNT, Week, instant, local, weekday};
 use super::{Rejection, breaks};
 use crate::skills::Eligibility;
 
@@ -91,6 +91,17 @@ impl<'a> Planner<'a> {
 
     pub fn roster(&self, week: &Week) -> &WeekRoster {
         self.rosters.week(&week.staff_group_id, &week.monday.to_string())
+    }
+
+    /// Whether a planner has decided a day's shifts, so that a day without any is a gap. With `draft`, an open draft counts as published now.
+    pub fn is_rostered(&self, staff_group_id: &StaffGroupId, date: Date, draft: bool) -> bool {
+        let Ok(week) = Week::new(staff_group_id.clone(), date, self.zone.clone()) else { return false };
+        let (roster, day) = (self.roster(&week), weekday(date).1 as i32);
+        let drafted_at = (draft && roster.draft.is_some()).then_some(self.now);
+        // The solver drafts no shift in the past, but an import may have one.
+        self.rosters.first_published_at(staff_group_id, week.monday).or(drafted_at).is_some_and(|at| {
+            at <= week.midnight(day) || roster.shifts(draft).iter().any(|it| week.day_of(it.from) == day)
+        })
     }
 
     /// The agents that are in the staff group at the start or the end of the week.

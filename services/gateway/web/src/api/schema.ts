@@ -20557,7 +20557,7 @@ export interface components {
             scenario?: components["schemas"]["trunkline.workforce.v1.WhatIfResult"];
             /** @description Queues without a forecast, and queues of e-mails and tasks, which are backlog. */
             unplayedQueueIds: string[];
-            /** @description The days of weeks without a published shift. The baseline has the agents needed instead, who serve every queue. */
+            /** @description The days without a published roster. The baseline has the agents needed instead, who serve every queue. */
             unrosteredDates: string[];
         };
         /** @description One day of all companies, of a skill or of a queue. */

@@ -304,6 +304,23 @@ fn a_skill_without_an_agent_is_named_by_the_week_the_swaps_and_the_what_if() {
     assert_eq!(answered("scenario", "queues"), json!([["Alpha", true], ["Beta", true]]), "{played}");
 
     let other_day = if day.weekday().to_monday_zero_offset() == 0 { day + 1.day() } else { day - 1.day() };
+    // An accepted extra shift does not make its week a rostered one.
+    let at = |hour| {
+        (other_day + 7.days())
+            .at(hour, 0, 0, 0)
+            .in_tz("UTC")
+            .unwrap()
+            .timestamp()
+            .as_millisecond()
+            .to_string()
+    };
+    let offer = json!({"agentIds": ["agt_ben"], "fromMs": at(8), "toMs": at(12)});
+    cluster.post("/v1/staff-groups/stg_all/offers", &offer).unwrap();
+    let bens = cluster.get("/v1/agents/agt_ben/shifts").unwrap();
+    let offered = list(&bens, "requests").iter().find(|it| it.to_string().contains(&at(8))).unwrap();
+    let answer =
+        format!("/v1/agents/agt_ben/shift-requests/{}/answer", offered["requestId"].as_str().unwrap());
+    cluster.post(&answer, &json!({"accepted": true})).unwrap();
     let [gap, unpublished] = [other_day, day + 7.days()].map(|date| {
         let scenario = json!({"scenario": {"date": date.to_string()}});
         let played = &cluster.post("/v1/staff-groups/stg_all:runWhatIf", &scenario).unwrap()["comparison"];

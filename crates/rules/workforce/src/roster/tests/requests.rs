@@ -94,6 +94,33 @@ fn an_extra_shift_goes_to_agents_who_are_free_and_rested_and_counts_once_accepte
 }
 
 #[test]
+fn a_week_is_rostered_from_its_first_publication_and_not_by_an_extra_shift() {
+    let (mut centre, [_, _, cleo]) = (Centre::new(germany()), agents());
+    let week = centre.week();
+    // The published roster and the draft, with `#` for a rostered day.
+    let days = |centre: &Centre| {
+        let rostered = |day, draft| centre.planner().is_rostered(&week.staff_group_id, week.date(day), draft);
+        [false, true]
+            .map(|draft| String::from_iter((0..7).map(|day| if rostered(day, draft) { '#' } else { '.' })))
+    };
+    let saturday = (week.at(5, 480), week.at(5, 660));
+    run(&mut centre, |it| Ok(vec![it.offer(id("swp_one"), &week, &cleo, saturday, "")?])).unwrap();
+    run(&mut centre, |it| it.answer(&cleo, &RequestId::Swap(id("swp_one")), true, "")).unwrap();
+    assert_eq!(centre.texts(&week, "cleo", false), ["08:00-11:00"]);
+    assert_eq!(days(&centre), [".......", "......."]);
+
+    centre.draft(&week, centre.shifts(&week, "anna,23,08:00,12:00").unwrap());
+    assert_eq!(days(&centre), [".......", "#######"]);
+    centre.now = week.at(2, 600);
+    assert_eq!(days(&centre), [".......", ".#.####"]);
+    centre.publish_draft(&week);
+
+    centre.now = week.at(6, 600);
+    centre.publish(&week, "anna,23,08:00,12:00|ben,28,14:00,18:00");
+    assert_eq!(days(&centre), [".#.####", ".#.####"]);
+}
+
+#[test]
 fn absence_also_removes_shifts_that_only_drafts_have() {
     let mut centre = centre();
     let (earlier, week) = (centre.week_of("2027-03-15"), centre.week());
