@@ -78,10 +78,13 @@ async fn of_company(
         if visitor.caller.of_client() {
             let served = gateway.serving_agents.of(gateway, visitor, &company_id, now).await?;
             gateway.keys.read().directory().names_for_client(&company_id, &served, now)
-        } else if let Some(scope) = visitor.scope.as_ref().filter(|it| !it.team_limited()) {
-            // Without reporting, only the names of the company's former agents are missing.
-            let served =
-                gateway.serving_agents.of(gateway, visitor, &company_id, now).await.unwrap_or_default();
+        } else if let Some(scope) = visitor.scope.as_ref() {
+            let served = if scope.team_limited() {
+                BTreeSet::new()
+            } else {
+                // Without reporting, only the names of the company's former agents are missing.
+                gateway.serving_agents.of(gateway, visitor, &company_id, now).await.unwrap_or_default()
+            };
             let mut all = gateway.keys.read().directory().names_about_company(&company_id, now);
             all.names.retain(|it| {
                 let own =

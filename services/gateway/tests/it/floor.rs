@@ -3,7 +3,7 @@
 use serde_json::{Value, json};
 use tonic::{Request, Response, Status};
 use trunkline_gateway::Surface;
-use trunkline_model::facts::{Agent, DirectoryFact, Person, Queue, Role};
+use trunkline_model::facts::{Agent, DefinitionKind, DirectoryFact, Person, Queue, Role};
 use trunkline_model::samples::{self, id, revision};
 use trunkline_model::vocabulary::{AlertKind, Clause, SkillId, SkillLevel, Timestamp};
 use trunkline_reporting_api::v1 as pb;
@@ -135,6 +135,22 @@ async fn a_supervisor_of_one_company_gets_no_names_of_the_others_agents() {
         [true, true, false],
         "{names}"
     );
+}
+
+#[tokio::test]
+async fn a_supervisor_of_a_team_gets_a_companys_removed_names_and_none_of_another_team() {
+    let (scene, headers) = limited().await;
+    let facts = vec![
+        revision(3, 0),
+        DirectoryFact::FlowDefined(samples::flow("orders")),
+        revision(4, 1),
+        DirectoryFact::DefinitionRetired { kind: DefinitionKind::Flow, key: "flw_orders".to_owned() },
+    ];
+    let target = "/v1/companies/cmp_aurora/names";
+    change(&scene, facts, target, r#""removed":true"#).await;
+    let answer = scene.raw(&head("GET", target, &headers, "")).await.json();
+    let ids: Vec<_> = answer["names"].as_array().unwrap().iter().map(|it| &it["id"]).collect();
+    assert_eq!(ids, ["cmp_aurora", "que_orders", "agt_anna", "flw_orders"]);
 }
 
 #[tokio::test]

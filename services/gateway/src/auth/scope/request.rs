@@ -151,7 +151,9 @@ pub(crate) async fn admit(
     // A contact or thread is shown whole or not at all.
     let whole = usage == ContactUse::Read
         && ["contact_id", "thread_id"].iter().any(|it| request.has_field_by_name(it));
-    if route.company_scoped() && (limit == Limit::Companies || whole) {
+    // The gateway selects a company's names itself: a contact also names scripts and removed definitions, which no scope lists.
+    let selected = route.rpc.name() == "ListCompanyNames";
+    if route.company_scoped() && (limit == Limit::Companies || whole || selected) {
         return Ok(of_company);
     }
     let shared_staff_group = scope.shares(&text(request, "staff_group_id"));
