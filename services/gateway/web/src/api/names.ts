@@ -5,18 +5,29 @@ import { useMemo } from 'react';
 
 import { compareNames } from '../format/text';
 import { useText } from '../i18n/text';
+import { session } from '../session/key';
 import { api, body } from './client';
+import { sessionQuery } from './session';
 
 const STALE_MS = 60_000;
 
-/** The names that one company may see; the operator's when `company` is empty. */
+/** The names that one company may see; the operator's when `company` is empty. `names` can be chosen, and `known` looked up. */
 export const namesQuery = (company = '') =>
   queryOptions({
     queryKey: ['names', company],
-    queryFn: ({ signal }) =>
-      company
-        ? body(api.GET('/v1/companies/{company_id}/names', { params: { path: { company_id: company } }, signal }))
-        : body(api.GET('/v1/names', { signal })),
+    queryFn: async ({ client, signal }) => {
+      const { limited, agentId } = client.getQueryData(sessionQuery(session.now()).queryKey) ?? {};
+      const list = (query = {}) => body(api.GET('/v1/names', { params: { query }, signal }));
+      const [listed, own] = await Promise.all([
+        company
+          ? body(api.GET('/v1/companies/{company_id}/names', { params: { path: { company_id: company } }, signal }))
+          : list(),
+        // The desk of a limited supervisor has the colleagues and the work of any agent, also outside the scope.
+        limited && agentId && !company ? list({ agentId }) : undefined,
+      ]);
+      const wrapUpCodes = listed.wrapUpCodes.concat(own?.wrapUpCodes ?? []);
+      return { ...listed, wrapUpCodes, known: own?.names.concat(listed.names) ?? listed.names, limited };
+    },
     staleTime: STALE_MS,
     refetchInterval: STALE_MS,
   });
@@ -38,7 +49,7 @@ export function useNames(company = ''): (id: string) => string {
   const t = useText();
   const { data, isPending, refetch } = useQuery(namesQuery(company));
   return useMemo(() => {
-    const names = indexOf(data?.names ?? []);
+    const names = indexOf(data?.known ?? []);
     return (id) => {
       const name = names.get(id);
       if (name || !id) return name ?? '';
@@ -50,6 +61,8 @@ export function useNames(company = ''): (id: string) => string {
         requested.add(id);
         setTimeout(() => void refetch({ cancelRefetch: false }));
       }
+      // A contact of the scope is shown whole, also with its agents of other teams.
+      if (data?.limited && id.startsWith('agt_')) return t('name.otherAgent');
       return isPending ? '…' : id;
     };
   }, [t, data, isPending, refetch]);

@@ -20,7 +20,7 @@ export interface Session {
   operatorName?: string;
   /** The operator's. */
   timeZone?: string;
-  /** Empty for everybody but agents. */
+  /** Empty for a person without an agent. */
   agentId?: string;
   /** Unix time; zero for keys. */
   expiresAtMs?: number;

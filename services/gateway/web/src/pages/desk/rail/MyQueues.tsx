@@ -13,7 +13,7 @@ const SHOWN_COUNT_MAX = 5;
 export function MyQueues({ agentId }: { agentId: string }): ReactNode {
   const t = useText();
   const name = useNames();
-  const names = useQuery(namesQuery()).data?.names;
+  const names = useQuery(namesQuery()).data?.known;
   const read = useQuery(agentQueuesQuery(agentId));
   const queues = read.data?.queues.toSorted((one, other) => other.waitingCount - one.waitingCount) ?? [];
   if (read.data && queues.length === 0) return null;

@@ -1,0 +1,1 @@
+export{t as AttachButton,n as Composer,r as FreeText,i as isSolvable,a as useObstacle}from"./Composer-CvP9V8YY.js";

@@ -1,1 +1,0 @@
-export{t as AttachButton,n as Composer,r as FreeText,i as isSolvable,a as useObstacle}from"./Composer-D8W5sfPj.js";

@@ -1,0 +1,1 @@
+export{n as EarlierState}from"./Corrections-DYcURhb7.js";

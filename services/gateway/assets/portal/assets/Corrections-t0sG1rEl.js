@@ -1,1 +1,0 @@
-export{n as EarlierState}from"./Corrections--BXxLS9Q.js";

@@ -1,1 +1,0 @@
-export{n as DayField,r as MinuteField}from"./DateField-CgtuLPSi.js";

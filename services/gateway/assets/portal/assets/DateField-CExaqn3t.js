@@ -1,0 +1,1 @@
+export{n as DayField,r as MinuteField}from"./DateField-XDUfnBfT.js";

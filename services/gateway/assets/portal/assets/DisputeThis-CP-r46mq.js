@@ -1,0 +1,1 @@
+export{t as DisputeThis}from"./DisputeThis-Cys6fL78.js";

@@ -1,1 +1,0 @@
-import{vt as e}from"./parts-702IgZV1.js";import{nt as t}from"./packages-CzhcXf9U.js";var n=t();function r(){return n.jsx(`span`,{className:`draft-mark`,children:e()(`drafts.mark`)})}export{r as t};

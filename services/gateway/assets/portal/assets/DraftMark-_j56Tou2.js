@@ -1,0 +1,1 @@
+import{vt as e}from"./parts-_tw7vnO-.js";import{nt as t}from"./packages-CzhcXf9U.js";var n=t();function r(){return n.jsx(`span`,{className:`draft-mark`,children:e()(`drafts.mark`)})}export{r as t};

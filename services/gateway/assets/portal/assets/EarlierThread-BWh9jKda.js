@@ -1,1 +1,0 @@
-export{t as EarlierThread}from"./EarlierThread-CBejjpYh.js";

@@ -1,0 +1,1 @@
+export{t as EarlierThread}from"./EarlierThread-LA16pP4M.js";

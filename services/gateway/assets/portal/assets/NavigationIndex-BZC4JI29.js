@@ -1,0 +1,1 @@
+export{n as StandaloneIndex}from"./NavigationIndex-CPu-0DTT.js";

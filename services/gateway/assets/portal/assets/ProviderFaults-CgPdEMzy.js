@@ -1,1 +1,0 @@
-export{t as default}from"./ProviderFaults-Du6uP5ng.js";

@@ -1,1 +1,0 @@
-export{t as SecretField}from"./SecretField-CikxKtF3.js";

@@ -1,0 +1,1 @@
+export{a as MergedThreads}from"./threadActions-rN6mb4B0.js";

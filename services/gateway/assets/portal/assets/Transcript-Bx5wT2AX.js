@@ -1,1 +1,0 @@
-export{n as Transcript}from"./Transcript-B4djMHMn.js";

@@ -1,0 +1,1 @@
+export{n as Transcript}from"./Transcript-C4QnlNxY.js";

@@ -1,1 +1,0 @@
-import{K as e,M as t}from"./packages-CzhcXf9U.js";import{hn as n,mn as r}from"./parts-702IgZV1.js";var i=15e3,a=(a,o)=>t({queryKey:[`audioQuality`,a,o],queryFn:({signal:e})=>{let t={fromMs:String(a),toMs:String(o??0)};return n(r.GET(`/v1/audio-quality`,{params:{query:t},signal:e}))},refetchInterval:!o&&i,placeholderData:o?void 0:e});export{a as t};

@@ -1,0 +1,1 @@
+import{N as e}from"./packages-CzhcXf9U.js";import{nt as t}from"./parts-_tw7vnO-.js";function n(){return e(t()).data?.notReadyReasons}export{n as t};

@@ -1,1 +1,0 @@
-import{N as e}from"./packages-CzhcXf9U.js";import{nt as t}from"./parts-702IgZV1.js";function n(){return e(t()).data?.notReadyReasons}export{n as t};

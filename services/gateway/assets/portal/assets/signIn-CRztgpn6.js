@@ -1,0 +1,1 @@
+export{a as signIn}from"./signIn-B-3knCi3.js";

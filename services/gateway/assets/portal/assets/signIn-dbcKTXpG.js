@@ -1,1 +1,0 @@
-export{a as signIn}from"./signIn-B7iQVQRf.js";
