@@ -81,6 +81,19 @@ tests:
     - exp_labels: {severity: warning, namespace: t}
       exp_annotations: {summary: "Media in t has no room for 20 calls of the last 5 minutes"}
 
+- name: an agent reaches its daily limit of calls
+  interval: 1m
+  input_series:
+  - {series: 'trunkline_media_call_limits_reached_total{limit="calls_per_agent", namespace="t", pod="m-0"}', values: '_x4 1x80'}
+  alert_rule_test:
+  - {eval_time: 3m, alertname: TrunklineCallLimitReached}
+  - eval_time: 6m
+    alertname: TrunklineCallLimitReached
+    exp_alerts:
+    - exp_labels: {severity: warning, namespace: t, limit: calls_per_agent}
+      exp_annotations: {summary: "Outbound calls in t have reached the limit calls_per_agent: this may be toll fraud"}
+  - {eval_time: 70m, alertname: TrunklineCallLimitReached}
+
 - name: Personal data is written in the clear
   interval: 15s
   input_series:

@@ -125,6 +125,7 @@ pub(super) fn draft_operator(time_zone: &str) -> Located<Operator> {
         number_zones: Vec::new(),
         rule_sets: Vec::new(),
         call_rules: Vec::new(),
+        call_limits: trunkline_model::facts::CallLimits::default(),
         agents_unnamed: false,
         callers_shown: false,
         sellers: Vec::new(),

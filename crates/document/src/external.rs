@@ -1,6 +1,7 @@
 //! Outbound calling in a configuration document.
 
-use trunkline_model::facts::{CallButton, CallRule, NumberPlan, NumberZone, Rewrite, Trunk};
+use serde_saphyr::Spanned;
+use trunkline_model::facts::{CallButton, CallLimits, CallRule, NumberPlan, NumberZone, Rewrite, Trunk};
 use trunkline_model::vocabulary::{
     CallbackTerms, CalledFirst, CallingHours, Destination, Millis, OutsideNumber,
 };
@@ -112,6 +113,49 @@ impl Lower {
             }
         }
         rules
+    }
+
+    pub(super) fn call_limits(&mut self, at: &str, node: Option<&Spanned<schema::CallLimits>>) -> CallLimits {
+        let read = |it: &mut Self, at: &str, node: &schema::CallLimits| {
+            let limits = CallLimits {
+                agent_count_max: it.whole(
+                    at,
+                    "calls_per_agent",
+                    node.calls_per_agent.as_ref(),
+                    "a count: 1, 2, …",
+                ),
+                number_count_max: it.whole(
+                    at,
+                    "calls_per_number",
+                    node.calls_per_number.as_ref(),
+                    "a count: 1, 2, …",
+                ),
+                external_ms_max: it.span_or(
+                    at,
+                    "external_call_max",
+                    node.external_call_max.as_ref(),
+                    Millis::ZERO,
+                ),
+            };
+            // Zero would read as "no calls" or as "no limit", and is stored for the default.
+            let zero = |node: &Option<schema::DocumentSchema>| node.as_ref().is_some_and(|it| it.value == 0);
+            for (key, zero) in [
+                ("calls_per_agent", zero(&node.calls_per_agent)),
+                ("calls_per_number", zero(&node.calls_per_number)),
+                (
+                    "external_call_max",
+                    node.external_call_max
+                        .as_ref()
+                        .is_some_and(|it| scalars::span(&it.value) == Ok(Millis::ZERO)),
+                ),
+            ] {
+                if zero {
+                    it.problem(format!("{at}.{key}"), "a limit of calls is above zero");
+                }
+            }
+            limits
+        };
+        node.map(|node| self.one(format!("{at}.call_limits"), node, read).wanted).unwrap_or_default()
     }
 
     pub(super) fn number_zone(&mut self, at: &str, node: &schema::NumberZone) -> NumberZone {

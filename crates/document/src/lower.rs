@@ -198,6 +198,7 @@ impl Lower {
             )),
             rule_sets: self.rule_sets(at, node),
             call_rules: self.call_rules(at, node),
+            call_limits: self.call_limits(at, node.call_limits.as_ref()),
             agents_unnamed: self
                 .one_of(at, "agent_names", node.agent_names.as_ref(), &[false, true], |unnamed| {
                     if unnamed { "hidden" } else { "shown" }

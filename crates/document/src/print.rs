@@ -130,6 +130,10 @@ fn operator(it: &Operator) -> Map {
         .number_zones
         .iter()
         .map(|it| Map::default().text("numbers", &it.prefix).text("time_zone", &it.time_zone));
+    let call_limits = Map::default()
+        .count("calls_per_agent", it.call_limits.agent_count_max, 0)
+        .count("calls_per_number", it.call_limits.number_count_max, 0)
+        .span("external_call_max", it.call_limits.external_ms_max, 0);
     Map::default()
         .text("id", &it.operator_id)
         .text("name", &it.name)
@@ -141,6 +145,7 @@ fn operator(it: &Operator) -> Map {
         .parts("rule_sets", it.rule_sets.iter().map(campaign::rule_set))
         .texts("agents_may_call", rules(true))
         .texts("agents_may_not_call", rules(false))
+        .filled("call_limits", call_limits)
         .when("agent_names", it.agents_unnamed, "hidden")
         .when("callers_for_readers", it.callers_shown, "shown")
         .parts("sellers", it.sellers.iter().map(parties::seller))

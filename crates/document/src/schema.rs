@@ -85,10 +85,12 @@ parts! {
         number_zones: Vec<Spanned<NumberZone>> = NOTHING, "list";
         /// The rules for outbound campaigns.
         rule_sets: Vec<Spanned<campaign::RuleSet>> = NOTHING, "list, at most 200";
-        /// The prefixes of external numbers that agents may call and transfer to. Without it, none.
+        /// The prefixes of external numbers that agents may call and transfer to, and that callbacks may go to. Without it, agents call none.
         agents_may_call: Vec<Text> = NOTHING, "list of `+49`";
-        /// The prefixes that agents may not call, although a shorter prefix allows them.
-        agents_may_not_call: Vec<Text> = NOTHING, "list of `+49900`";
+        /// The prefixes that no call goes to, although a shorter prefix allows them.
+        agents_may_not_call: Vec<Text> = NOTHING, "list of `+49180`";
+        /// The [limits](configure/outbound-policy.md#limits) of calls to external numbers.
+        call_limits: Option<Spanned<CallLimits>> = NOTHING, "keys";
         /// Whether client companies see the names of agents, or numbers instead.
         agent_names: Option<Text> = "shown", "`shown` or `hidden`";
         /// The legal entities that issue invoices.
@@ -109,6 +111,16 @@ parts! {
         rosters: Option<Spanned<rostering::Rostering>> = NOTHING, "keys";
         /// When the floor raises alerts.
         alerts: Option<Spanned<Alerts>> = NOTHING, "keys";
+    }
+
+    /// What bounds the cost of toll fraud. A day begins at midnight in the operator's time zone.
+    CallLimits at "operator.call_limits" {
+        /// How many external numbers one agent may dial in a day.
+        calls_per_agent: Option<DocumentSchema> = "500", "count";
+        /// How often one number may be dialled for a company in a day, unless the document names that number.
+        calls_per_number: Option<DocumentSchema> = "100", "count";
+        /// How long a caller may talk to an external number without an agent.
+        external_call_max: Option<Text> = "2h", "span, 1s to 1d";
     }
 
     /// When the floor raises an alert. A queue without a threshold of its own has the operator's.
@@ -196,7 +208,7 @@ parts! {
         number: Option<Text> = NOTHING, "telephone number";
         /// Its part of the calls, in proportion to the other trunks. Trunks without one are tried last, in their order.
         weight: Option<DocumentSchema> = "0", "count, at most 1000";
-        /// How many calls the carrier allows at once; 0 for no limit. Only campaigns keep to it.
+        /// How many calls the carrier allows at once; 0 for no limit. Calls in both directions count.
         lines: Option<DocumentSchema> = "0", "count";
         /// How many of those lines campaigns leave to other calls.
         inbound_lines: Option<DocumentSchema> = "0", "count";
@@ -414,7 +426,7 @@ parts! {
         skills: Vec<Text> = NOTHING, "list of `skl_german 7`";
         /// The user name of its telephone. Needed, unless its `channels` lack `voice`.
         sip_user: Option<Text> = NOTHING, "1 to 64 of A-Z, a-z, 0-9, `.`, `_`, `-`";
-        /// The password of its telephone. Only digests of it are stored. Needed with `sip_user`, unless both digests or `keep_secret` are given.
+        /// The password of its telephone. Only digests of it are stored. One of fewer than 12 characters works only from private networks. Needed with `sip_user`, unless both digests or `keep_secret` are given.
         sip_password: Option<Text> = NOTHING, "text";
         /// Instead of the password: MD5 of `USER:trunkline:PASSWORD`.
         sip_ha1_md5: Option<Text> = NOTHING, "32 hex digits";

@@ -36,6 +36,7 @@ impl KeptSecrets {
             // The digests include the user, so they are of no use under another one.
             let known =
                 directory.last_agent(&wanted.agent_id, at).filter(|it| it.sip_user == wanted.sip_user);
+            wanted.sip_password_short = known.is_some_and(|it| it.sip_password_short);
             (wanted.sip_ha1_md5, wanted.sip_ha1_sha256) = match known {
                 Some(known) => (known.sip_ha1_md5.clone(), known.sip_ha1_sha256.clone()),
                 None => {

@@ -249,6 +249,7 @@ const TABLE: &[(&str, &[Row])] = &[
         // `trunkline sip-trace` runs beside a gateway.
         (&[Gateway], &["FindSipCalls", "GetSipTrace"]),
     ]),
+    ("trunkline.media.v1.TrunkUsageService", &[(&[Media], &["CountTrunkCalls"])]),
     ("trunkline.media.v1.VoicemailService", &[
         (&[Gateway], &["GetVoicemail"]),
     ]),

@@ -36,6 +36,14 @@ groups:
     for: 1m
     labels: {severity: warning}
     annotations: {summary: "Media in {{ $labels.namespace }} has no room for {{ $value | printf \"%.0f\" }} calls of the last 5 minutes"}
+  - alert: TrunklineCallLimitReached
+    expr: |
+      sum by (namespace, limit) (
+        (trunkline_media_call_limits_reached_total unless trunkline_media_call_limits_reached_total offset 1h)
+        or increase(trunkline_media_call_limits_reached_total[1h])
+      ) > 0
+    labels: {severity: warning}
+    annotations: {summary: "Outbound calls in {{ $labels.namespace }} have reached the limit {{ $labels.limit }}: this may be toll fraud"}
   - alert: TrunklineLogAway
     expr: sum by (namespace, pod) (trunkline_log_spool_bytes) > 0
     for: 1m

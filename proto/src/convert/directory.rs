@@ -15,7 +15,7 @@ use trunkline_model::facts::{
     WrapUpCode, WrapUpMode,
 };
 use trunkline_model::facts::{
-    Bitrix24, Bitrix24User, CallButton, InterpreterLanguage, InterpreterLine, SavedView, Webhook,
+    Bitrix24, Bitrix24User, CallButton, CallLimits, InterpreterLanguage, InterpreterLine, SavedView, Webhook,
 };
 use trunkline_model::vocabulary::{
     AlertKind, Announcement, ChannelRule, CountedWhen, Millis, RecordingRule, ServiceLevel, Share, Term,
@@ -27,7 +27,7 @@ use super::{DecodeError, Field};
 use crate::directory::v1 as wire;
 
 facts! {
-    DirectoryFact as directory_fact, body Directory, schema version 40 by version_of;
+    DirectoryFact as directory_fact, body Directory, schema version 41 by version_of;
     RevisionApplied { revision, author, source_sha256 | effective_at as effective_at_ms }
     DefinitionRetired { kind, key }
     RevisionWithdrawn { | effective_at as effective_at_ms }
@@ -84,6 +84,7 @@ message!(Operator {
     number_zones,
     rule_sets,
     call_rules,
+    call_limits,
     agents_unnamed,
     callers_shown,
     sellers,
@@ -251,6 +252,7 @@ message!(Agent {
     sip_user,
     sip_ha1_md5,
     sip_ha1_sha256,
+    sip_password_short,
     team_id,
     staff_number,
     team_company_id,
@@ -291,7 +293,8 @@ values!(DefinitionKind as wire::DefinitionKind [
 ]);
 
 values!(AlertKind as wire::AlertKind [
-    LongWait, QueueStopped, ServiceLevel, Unreachable, LongBreak, InboxFailing, CertificationsEnding
+    LongWait, QueueStopped, ServiceLevel, Unreachable, LongBreak, InboxFailing, CertificationsEnding, AgentCallLimit,
+    NumberCallLimit
 ]);
 
 pub fn alert_kind(number: i32) -> Option<AlertKind> {
@@ -325,6 +328,25 @@ pub fn wrap_up_code(it: &WrapUpCode) -> Option<wire::WrapUpCode> {
 }
 
 /// Without any threshold there is no message, as in older versions.
+impl Field for CallLimits {
+    type Wire = Option<wire::CallLimits>;
+
+    fn to_wire(&self) -> Self::Wire {
+        let Self { agent_count_max, number_count_max, external_ms_max: Millis(external_ms_max) } = *self;
+        (*self != Self::default()).then_some(wire::CallLimits {
+            agent_count_max,
+            number_count_max,
+            external_ms_max,
+        })
+    }
+
+    fn from_wire(wire: Self::Wire, _: &'static str) -> Result<Self, DecodeError> {
+        let wire::CallLimits { agent_count_max, number_count_max, external_ms_max } =
+            wire.unwrap_or_default();
+        Ok(Self { agent_count_max, number_count_max, external_ms_max: Millis(external_ms_max) })
+    }
+}
+
 impl Field for AlertThresholds {
     type Wire = Option<wire::AlertThresholds>;
 

@@ -200,7 +200,7 @@ impl<'a> Trial<'a> {
                 let leg = leg(self.leg_count);
                 let leg = || leg.clone();
                 match DestinationResolver::new(self.directory, self.now, &leg)
-                    .resolve_destination(to, Some(self.call.caller.reveal()))
+                    .resolve_destination(to, self.contact.company_id().map(|it| (it, &self.call.caller)))
                 {
                     Ok(way) => Answer::Way(Some(Box::new(way))),
                     Err(missing) => {

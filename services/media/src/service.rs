@@ -21,6 +21,7 @@ use trunkline_media_api::v1::recording_file_service_server::RecordingFileService
 use trunkline_media_api::v1::recording_service_server::RecordingServiceServer;
 use trunkline_media_api::v1::sip_relay_service_server::SipRelayServiceServer;
 use trunkline_media_api::v1::sip_trace_service_server::SipTraceServiceServer;
+use trunkline_media_api::v1::trunk_usage_service_server::TrunkUsageServiceServer;
 use trunkline_media_api::v1::voicemail_service_server::VoicemailServiceServer;
 use trunkline_model::vocabulary::Millis;
 use trunkline_runtime::deadline::{self, Deadline};
@@ -38,6 +39,7 @@ use crate::api::campaigns::CampaignApi;
 use crate::api::contacts::ContactApi;
 use crate::api::offers::MediaApi;
 use crate::api::prompts::PromptApi;
+use crate::api::trunks::TrunkUsageApi;
 use crate::call;
 use crate::call::open_lines::OpenLines;
 use crate::config::MediaConfig;
@@ -240,6 +242,7 @@ impl Media {
             followers.spawn("media spool", follow::spool(Arc::clone(&node), component, followers.clone()));
             let trunks = node.platform.health.component("media/trunks");
             followers.spawn_endless("media trunks", trunk_monitor::run(Arc::clone(&node), trunks));
+            followers.spawn_endless("media lines", crate::node::outbound::watch_lines(Arc::clone(&node)));
             followers.spawn_endless("media flows", registrar::monitor_flows(Arc::clone(&node)));
             followers.spawn_endless("media sites", sites::watch(Arc::clone(&node)));
             let recordings = node.platform.health.component("media/recordings");
@@ -257,6 +260,7 @@ impl Media {
                 .add_service(SipRelayServiceServer::new(SipRelayApi(node.stack.clone())))
                 .add_service(SipTraceServiceServer::new(SipTraceApi(node.stack.trace().clone())))
                 .add_service(PhoneServiceServer::new(PhoneApi(Arc::clone(&browsers))))
+                .add_service(TrunkUsageServiceServer::new(TrunkUsageApi(Arc::clone(&node))))
                 .add_service(PromptServiceServer::new(PromptApi(Arc::clone(&node))))
                 .add_service(VoicemailServiceServer::new(recording_api()))
                 .add_service(RecordingFileServiceServer::new(recording_api()))

@@ -21,6 +21,10 @@ impl Lower {
             sip_user,
             sip_ha1_md5,
             sip_ha1_sha256,
+            sip_password_short: node
+                .sip_password
+                .as_ref()
+                .is_some_and(|it| Agent::is_short_password(&it.value)),
             team_id: node.team.as_ref().map(|node| self.id(at, "team", node)),
             staff_number: self.optional_text(at, "staff_number", node.staff_number.as_ref()),
             team_company_id: node.team_company.as_ref().map(|node| self.id(at, "team_company", node)),

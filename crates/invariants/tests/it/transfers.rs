@@ -236,6 +236,7 @@ fn transfer(target: Target, to: NextDestination) -> Input {
 
 fn number(otherwise: NextDestination) -> NextDestination {
     NextDestination::External(Box::new(ExternalNumber {
+        agent_id: None,
         leg_id: id("leg_outside"),
         number: phone("+49305550900"),
         trunk_id: None,

@@ -6,14 +6,17 @@ use crate::facts::*;
 use crate::vocabulary::*;
 
 crate::canonical! {
-    checksum 785045
+    checksum 650051
     records {
         AdherenceRules { tolerance_ms, target_basis_points, outside_counted, break_reasons, training_reasons }
         Ageing { every_ms, by, most }
         Agent {
             agent_id, name, cell, site_id, skills, sip_user, sip_ha1_md5, sip_ha1_sha256, team_id, staff_number, team_company_id,
-            channels, pay_rule, work_rule_id, week_ms; public_name
-        } + { "public_name": (!public_name.is_empty()).then_some(public_name) }
+            channels, pay_rule, work_rule_id, week_ms; public_name, sip_password_short
+        } + {
+            "public_name": (!public_name.is_empty()).then_some(public_name),
+            "sip_password_short": sip_password_short.then_some(sip_password_short)
+        }
         AlertThresholds { wait_ms, service_level_basis_points, service_level_margin_basis_points, contact_count_min, break_ms }
         Announcement { after_ms, every_ms, prompt }
         ApiInbox { url, text_length_max, files, window_ms }
@@ -34,6 +37,7 @@ crate::canonical! {
         Calendar { calendar_id, time_zone, open, closed_dates, open_dates; name: _, special_days: _ }
         CallButton { origins, call_count_max, external }
         CallLimit { event, scope, event_count_max, within_ms, whole_days }
+        CallLimits { agent_count_max, number_count_max, external_ms_max }
         CallRule { prefix, allowed }
         CallbackTerms { prompt, first, attempts_max, retry_ms, ring_ms, within_ms, hours, trunk_id }
         CallingHours { from_minute, until_minute }
@@ -127,8 +131,11 @@ crate::canonical! {
         OpeningSpan { weekday, from_minute, to_minute }
         Operator {
             operator_id, name, time_zone, not_ready_reasons, waiting_count_max, trunks, number_zones, call_rules, agents_unnamed,
-            callers_shown, sellers, rostering, pay_rules, rule_sets, scorecards, staff_groups, alerts; sites
-        } + { "sites": (!sites.is_empty()).then_some(sites) }
+            callers_shown, sellers, rostering, pay_rules, rule_sets, scorecards, staff_groups, alerts; sites, call_limits
+        } + {
+            "sites": (!sites.is_empty()).then_some(sites),
+            "call_limits": (*call_limits != CallLimits::default()).then_some(call_limits)
+        }
         OutsideNumber { number, trunk_id, ring_ms, otherwise }
         PayRule { name, price, paid, surcharges, surcharges_combined }
         Person { login, name, role, companies, teams, agent_id, language, password_hash, subject, kept, password_chosen }
@@ -244,7 +251,10 @@ crate::canonical! {
     }
     choices {
         Activity { Ring, Talk, Hold, Consultation, WrapUp, Outside, Automated, Lost, Idle, Paused, Overflow, StandBy, Bot, Interpreter }
-        AlertKind { LongWait, QueueStopped, InboxFailing, ServiceLevel, CertificationsEnding, Unreachable, LongBreak }
+        AlertKind {
+            LongWait, QueueStopped, InboxFailing, NumberCallLimit, ServiceLevel, CertificationsEnding, AgentCallLimit, Unreachable,
+            LongBreak
+        }
         AnswerKind { Yes, No, Scale, Choice }
         ApprovalScope { Scripts, Hours, WrapUpCodes, Forms, Approvals, Articles }
         BalancePeriod { Month, Quarter, HalfYear, Year }

@@ -242,8 +242,9 @@ pub struct Operator {
     pub trunks: Vec<Trunk>,
     /// The time zones of external numbers, by prefix; the operator's own zone applies where no prefix matches.
     pub number_zones: Vec<NumberZone>,
-    /// The external numbers that agents may call and transfer to. A number that matches no rule's prefix is refused.
+    /// The prefixes of external numbers that are allowed or barred.
     pub call_rules: Vec<CallRule>,
+    pub call_limits: super::CallLimits,
     /// Whether client companies see agents' numbers instead of their names.
     pub agents_unnamed: bool,
     /// Whether readers see whole telephone numbers of callers.

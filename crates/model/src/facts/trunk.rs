@@ -1,6 +1,6 @@
 //! Trunks to the telephone network, with number formats, call rules and time zones.
 
-use crate::vocabulary::{DialPlan, PhoneNumber, TrunkId};
+use crate::vocabulary::{DialPlan, Millis, PhoneNumber, TrunkId};
 
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Trunk {
@@ -80,12 +80,40 @@ pub struct Rewrite {
     pub to: String,
 }
 
-/// Whether agents may call numbers with a prefix.
+/// Allows or bars the numbers with a prefix.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct CallRule {
     /// How they begin: `+` and digits. The longest that fits a number counts.
     pub prefix: String,
     pub allowed: bool,
+}
+
+/// What bounds the cost of toll fraud. Zero stands for the value of [`CallLimits::DEFAULT`].
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Default)]
+pub struct CallLimits {
+    /// How many external numbers one agent may dial in a day.
+    pub agent_count_max: u32,
+    /// How often one number may be dialled for a company in a day, unless the configuration names it.
+    pub number_count_max: u32,
+    /// How long a caller may talk to an external number without an agent.
+    pub external_ms_max: Millis,
+}
+
+impl CallLimits {
+    pub const DEFAULT: Self =
+        Self { agent_count_max: 500, number_count_max: 100, external_ms_max: Millis(7_200_000) };
+
+    #[must_use]
+    pub fn or_default(self) -> Self {
+        fn or<T: Default + PartialEq>(own: T, default: T) -> T {
+            if own == T::default() { default } else { own }
+        }
+        Self {
+            agent_count_max: or(self.agent_count_max, Self::DEFAULT.agent_count_max),
+            number_count_max: or(self.number_count_max, Self::DEFAULT.number_count_max),
+            external_ms_max: or(self.external_ms_max, Self::DEFAULT.external_ms_max),
+        }
+    }
 }
 
 #[derive(Debug, Clone, PartialEq, Eq)]

@@ -2,8 +2,8 @@
 
 use super::{COMPANY, id};
 use crate::facts::{
-    Agent, AlertThresholds, Certification, Company, Contract, DirectoryFact, Exam, ExamQuestion, Flow,
-    Number, Operator, Person, PricedPer, Queue, Role, UsageUnit,
+    Agent, AlertThresholds, CallLimits, Certification, Company, Contract, DirectoryFact, Exam, ExamQuestion,
+    Flow, Number, Operator, Person, PricedPer, Queue, Role, UsageUnit,
 };
 use crate::vocabulary::{Cell, CompanyId, Currency, Millis, Money, PhoneNumber, Share, Timestamp};
 
@@ -37,6 +37,7 @@ pub fn operator() -> Operator {
         number_zones: Vec::new(),
         rule_sets: Vec::new(),
         call_rules: Vec::new(),
+        call_limits: CallLimits::default(),
         agents_unnamed: false,
         callers_shown: false,
         sellers: Vec::new(),

@@ -6,8 +6,10 @@ pub enum AlertKind {
     LongWait,
     QueueStopped,
     InboxFailing,
+    NumberCallLimit,
     ServiceLevel,
     CertificationsEnding,
+    AgentCallLimit,
     Unreachable,
     LongBreak,
 }
@@ -20,6 +22,7 @@ impl AlertKind {
             Self::LongWait
                 | Self::QueueStopped
                 | Self::InboxFailing
+                | Self::NumberCallLimit
                 | Self::CertificationsEnding
                 | Self::ServiceLevel
         )

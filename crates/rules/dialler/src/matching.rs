@@ -2,6 +2,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
+use trunkline_directory_rules::NumberSource;
 use trunkline_model::facts::InboxKind;
 use trunkline_model::facts::campaigns::{CampaignPurpose, CloseReason, LeadNumber, ListRow, RowFate};
 use trunkline_model::vocabulary::{LeadId, ListId};
@@ -310,7 +311,8 @@ fn without_barred_numbers(subject: CampaignAt<'_>, mut lead: ListedLead) -> Resu
         return Ok(lead);
     }
     let count = lead.numbers.len();
-    lead.numbers.retain(|it| subject.directory.call_rule(it, subject.at) != Some(false));
+    lead.numbers
+        .retain(|it| subject.directory.check_number(it, NumberSource::Configured, subject.at).is_ok());
     lead.notices.extend((lead.numbers.len() < count).then_some(RowNotice::BarredSkipped));
     if lead.numbers.is_empty() { Err(RowRefusal::BarredNumber) } else { Ok(lead) }
 }

@@ -156,19 +156,6 @@ impl Directory {
         trunks.find(|trunk| trunk_id.is_none_or(|wanted| trunk.trunk_id == *wanted))
     }
 
-    /// Whether agents may call an external number, or transfer to it: the rule with the longest prefix decides. Numbers without a
-    /// rule are refused, so that neither an agent nor a stolen phone can call expensive numbers.
-    pub fn may_call(&self, number: &PhoneNumber, at: Timestamp) -> bool {
-        self.call_rule(number, at) == Some(true)
-    }
-
-    /// Whether the rule for a number allows agents to call it. `None` when no rule fits.
-    pub fn call_rule(&self, number: &PhoneNumber, at: Timestamp) -> Option<bool> {
-        let rules = self.operator(at).into_iter().flat_map(|it| &it.call_rules);
-        let fits = rules.filter(|rule| number.reveal().starts_with(&rule.prefix));
-        fits.max_by_key(|rule| rule.prefix.len()).map(|rule| rule.allowed)
-    }
-
     /// The time zone of a number: that of the longest known prefix, or else the operator's own.
     pub fn zone_of(&self, number: &PhoneNumber, at: Timestamp) -> Option<&str> {
         let operator = self.operator(at)?;

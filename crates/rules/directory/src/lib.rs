@@ -8,6 +8,7 @@ mod access;
 mod agent_numbers;
 mod agent_skills;
 mod approvals;
+mod call_rules;
 mod campaigns;
 mod check;
 mod describe;
@@ -38,6 +39,7 @@ pub use approvals::{
     CERTIFICATION_WARNING, CertificationChange, CertificationRejection, DecideProposal, ProposalRejection,
     SettingsProposal, SettingsRejection, SettingsSection, company_of,
 };
+pub use call_rules::{NumberRefusal, NumberSource};
 pub use campaigns::{PRESETS, SUPERVISED_CAMPAIGN_KEYS, days_text, limit_text, preset};
 pub use check::campaigns::is_region;
 pub use check::{form_problems, problems};

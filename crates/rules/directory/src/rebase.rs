@@ -71,7 +71,7 @@ macro_rules! carry {
 
 carry! {
     Operator {
-        operator_id, name, time_zone, waiting_count_max, agents_unnamed, callers_shown, alerts,
+        operator_id, name, time_zone, waiting_count_max, agents_unnamed, callers_shown, alerts, call_limits,
         not_ready_reasons(each, |it| it.reason.clone()),
         trunks(each, |it| it.trunk_id.clone()),
         number_zones(each, |it| it.prefix.clone()),
@@ -160,6 +160,7 @@ impl Rebase for Agent {
             sip_user,
             sip_ha1_md5,
             sip_ha1_sha256,
+            sip_password_short,
             team_id,
             staff_number,
             public_name,
@@ -183,10 +184,13 @@ impl Rebase for Agent {
         each(skills, &before.skills, &after.skills, |it| it.skill_id.clone());
         each(channels, &before.channels, &after.channels, |it| it.channel);
         // The digests of the password contain the user: they change together.
-        let account = |it: &Agent| (it.sip_user.clone(), it.sip_ha1_md5.clone(), it.sip_ha1_sha256.clone());
-        let mut planned = (sip_user.clone(), sip_ha1_md5.clone(), sip_ha1_sha256.clone());
+        let account = |it: &Agent| {
+            (it.sip_user.clone(), it.sip_ha1_md5.clone(), it.sip_ha1_sha256.clone(), it.sip_password_short)
+        };
+        let mut planned =
+            (sip_user.clone(), sip_ha1_md5.clone(), sip_ha1_sha256.clone(), *sip_password_short);
         whole(&mut planned, &account(before), &account(after));
-        (*sip_user, *sip_ha1_md5, *sip_ha1_sha256) = planned;
+        (*sip_user, *sip_ha1_md5, *sip_ha1_sha256, *sip_password_short) = planned;
     }
 }
 

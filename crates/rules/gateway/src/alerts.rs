@@ -98,6 +98,15 @@ impl Breach {
         Self::new(AlertKind::InboxFailing, AlertSubject::Queue(inbox.queue_id.clone()), since, Millis::ZERO)
     }
 
+    /// An agent, or a number that is dialled for a queue, at its daily limit of calls.
+    pub fn of_call_limit(subject: AlertSubject, since: Timestamp) -> Self {
+        let kind = match subject {
+            AlertSubject::Agent(_) => AlertKind::AgentCallLimit,
+            AlertSubject::Queue(_) => AlertKind::NumberCallLimit,
+        };
+        Self::new(kind, subject, since, Millis::ZERO)
+    }
+
     fn new(kind: AlertKind, subject: AlertSubject, since: Timestamp, limit: Millis) -> Self {
         Self {
             kind,

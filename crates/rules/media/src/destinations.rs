@@ -1,9 +1,11 @@
 //! Resolves a contact's queue, flow and next destinations from the directory.
 
 use crate::input::{ExternalNumber, NextDestination, QueueTerms, Service};
-use trunkline_directory_rules::Directory;
+use trunkline_directory_rules::{Directory, NumberSource};
 use trunkline_model::facts::{Company, Flow, Queue};
-use trunkline_model::vocabulary::{Destination, ExitCause, FlowId, LegId, PhoneNumber, Promise, Timestamp};
+use trunkline_model::vocabulary::{
+    CompanyId, Destination, ExitCause, FlowId, LegId, PhoneNumber, Promise, Timestamp,
+};
 
 /// How many closed flows may be chained. The directory refuses cycles of flows; this bound holds regardless.
 const CLOSED_COUNT_MAX: u32 = 20;
@@ -24,14 +26,14 @@ impl<'a> DestinationResolver<'a> {
         Self { directory, at, leg, closed_count: 0 }
     }
 
-    /// Resolves a destination. `caller` is the number to call back.
+    /// Resolves a destination. `caller` is the number to call back, with the company that it has called.
     ///
     /// # Errors
-    /// The definition that the directory lacks.
+    /// The definition that the directory lacks, or why the caller cannot be called back.
     pub fn resolve_destination(
         &self,
         to: &Destination,
-        caller: Option<&str>,
+        caller: Option<(&CompanyId, &PhoneNumber)>,
     ) -> Result<NextDestination, String> {
         let (directory, at) = (self.directory, self.at);
         match to {
@@ -44,6 +46,7 @@ impl<'a> DestinationResolver<'a> {
                 number: it.number.clone(),
                 trunk_id: it.trunk_id.clone(),
                 ring_ms: it.ring_ms,
+                agent_id: None,
                 otherwise: self.resolve_destination(&it.otherwise, caller)?,
             }))),
             Destination::Queue(queue_id) => match directory.queue(queue_id, at) {
@@ -51,8 +54,11 @@ impl<'a> DestinationResolver<'a> {
                 None => Err(missing(&format_args!("queue {queue_id}"))),
             },
             Destination::Callback(terms) => {
-                let number = caller.and_then(|number| PhoneNumber::kept(number).ok());
-                let number = number.ok_or("the caller's number is not known")?;
+                let (company_id, number) = caller.ok_or("the caller's number is not known")?;
+                directory
+                    .check_number(number, NumberSource::Customer(company_id), at)
+                    .map_err(|it| it.to_string())?;
+                let number = number.clone();
                 directory.trunk(None, at).ok_or("no trunk is defined to call back through")?;
                 let time_zone = directory.zone_of(&number, at).ok_or("no operator is defined")?.to_owned();
                 if !terms.can_be_kept(at, &time_zone) {

@@ -2,6 +2,7 @@
 
 use crate::bot_event::BotEvent;
 use crate::campaign::{GreetingEvent, TrunkRefusal};
+use crate::dialling::{CallKind, DialRequest};
 use crate::failover::lost_call::LostCall;
 use crate::flow_query::Answer;
 use crate::output::LegRef;
@@ -257,6 +258,11 @@ pub struct Service {
 }
 
 impl Service {
+    pub(crate) fn dial_request(&self, kind: CallKind, number: PhoneNumber) -> Box<DialRequest> {
+        let (company_id, queue_id) = (self.company_id.clone(), self.queue.queue_id.clone());
+        Box::new(DialRequest { kind, company_id, queue_id, number })
+    }
+
     /// Straight to a queue, without a flow.
     pub fn straight(company_id: CompanyId, queue: QueueTerms) -> Self {
         Self {
@@ -291,6 +297,8 @@ pub struct ExternalNumber {
     /// The trunk to call through. `None` for the operator's first trunk.
     pub trunk_id: Option<TrunkId>,
     pub ring_ms: Millis,
+    /// The agent that transfers the caller. `None` for an exit.
+    pub agent_id: Option<AgentId>,
     /// Where the contact goes when the number does not answer.
     pub otherwise: NextDestination,
 }

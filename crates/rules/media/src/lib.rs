@@ -19,7 +19,7 @@
 //! | continuing the call of a failed node | `failover.rs` |
 //!
 //! Decisions before a contact exists are [`admit`], [`Sites`], [`number_plan`] and [`DialParty`]. [`InternalCall`] is a call between
-//! colleagues.
+//! colleagues. [`DialPolicy`] decides about every call to a carrier.
 //!
 //! Four folds tell a media node what it has to know: [`LiveContacts`] which contacts were lost when a node failed,
 //! [`Neighbours`] which node failed, [`Phones`] where agents are called, and [`RoutingOwners`] which routing owner media
@@ -64,8 +64,9 @@ pub use contact::{
 };
 pub use destinations::{DestinationResolver, shown, shown_as};
 pub use dialling::{
-    Availability, CallFor, DialParty, DialRefusal, dialled_target, placed_terms, queue_to_call_for,
-    queues_to_call_for, serves,
+    Availability, CallFor, CallKind, DailyCounts, DialContext, DialDenial, DialParty, DialPermit, DialPolicy,
+    DialRefusal, DialRequest, LimitSubject, LineCounts, TrunkLines, dialled_target, placed_terms,
+    queue_to_call_for, queues_to_call_for, serves,
 };
 pub use failover::absence::{Absence, LeaseEnd};
 pub use failover::cut_off::PhonePath;

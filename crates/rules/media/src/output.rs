@@ -1,10 +1,11 @@
 //! Everything that a contact asks the media service to do.
 
+use crate::dialling::DialRequest;
 use crate::flow_query::FlowQuery;
 use trunkline_model::facts::{ContactFact, FlowOutReason, ReleaseOutcome};
 use trunkline_model::vocabulary::{
-    AgentId, CompanyId, ContactEndCause, Destination, Key, LegId, Millis, MonitorMode, OfferId, PhoneNumber,
-    Timestamp, TrunkId, VoiceBot,
+    AgentId, CompanyId, ContactEndCause, Destination, Key, LegId, Millis, MonitorMode, OfferId, Timestamp,
+    TrunkId, VoiceBot,
 };
 
 /// Identifies a leg of a contact by its role.
@@ -32,7 +33,7 @@ pub enum Endpoint {
     /// The next connection of the device that an agent lost during the conversation.
     Reconnect(AgentId),
     Number {
-        number: PhoneNumber,
+        request: Box<DialRequest>,
         /// `None` for the operator's first trunk.
         trunk_id: Option<TrunkId>,
         /// The called party sees the caller's number. Otherwise it sees the company's.

@@ -1,6 +1,7 @@
 //! The reasons for which a contact refuses a command.
 
 use crate::contact::RecordingRefusal;
+use crate::dialling::DialDenial;
 
 /// Why a command of an agent, a supervisor or an API client is refused. The text continues "contact …".
 #[derive(Debug, Clone, Copy, PartialEq, Eq, thiserror::Error)]
@@ -47,8 +48,8 @@ pub enum CallRefusal {
     NotAvailable,
     #[error("cannot go to an agent that is on another call")]
     Busy,
-    #[error("cannot go to this number: no rule of operator.agents_may_call allows it")]
-    NumberNotAllowed,
+    #[error("cannot go to this number: {0}")]
+    Denied(#[from] DialDenial),
     #[error("cannot go to an external number: no trunk is defined")]
     NoTrunk,
     #[error("has no such interpreter line or language")]
@@ -92,7 +93,7 @@ impl CallRefusal {
             Self::ColleagueHasNoPhone | Self::SupervisorHasNoPhone => "NOT_REACHABLE",
             Self::NotAvailable => "NOT_AVAILABLE",
             Self::Busy => "BUSY",
-            Self::NumberNotAllowed => "NUMBER_NOT_ALLOWED",
+            Self::Denied(why) => why.code(),
             Self::NoTrunk => "NO_TRUNK",
             Self::UnknownInterpreter => "UNKNOWN_INTERPRETER",
             Self::NoAccessCode => "NO_ACCESS_CODE",
@@ -110,7 +111,8 @@ impl CallRefusal {
     /// The SIP status for a phone that gave the command.
     pub const fn sip_status(self) -> u16 {
         match self {
-            Self::NumberNotAllowed | Self::NotCertified | Self::UnreadNews | Self::OtherCell => 403,
+            Self::Denied(why) => why.sip_status(),
+            Self::NotCertified | Self::UnreadNews | Self::OtherCell => 403,
             Self::ColleagueHasNoPhone | Self::NotAvailable | Self::QueueClosed => 480,
             Self::Consults | Self::Busy => 486,
             _ => 404,

@@ -25,6 +25,9 @@ metrics! {
     CONTACTS_ARRIVED "trunkline.media.contacts.arrived" "Contacts that arrived.";
     CONTACTS_ENDED "trunkline.media.contacts.ended" "Contacts that ended, by cause.";
     CALL_CHECKS "trunkline.media.call_checks" "Questions to the dialler's gate about calls, by result: allowed, refused, unavailable or unchecked.";
+    DIALS_REFUSED "trunkline.media.dials.refused" "Calls to a carrier that the outbound policy refused when they were to be dialled, by reason.";
+    CALL_LIMITS_REACHED "trunkline.media.call_limits.reached" "Limits of calls that were reached, by limit: calls_per_agent, calls_per_number or external_call_max.";
+    SIP_AUTHENTICATIONS_FAILED "trunkline.media.sip.authentications.failed" "SIP requests whose password was not accepted, by reason: wrong_password, unknown_user, short_password or throttled.";
     CONTACTS_LIVE "trunkline.media.contacts.live" "Contacts that have not ended.";
     SIP_MESSAGES_REFUSED "trunkline.media.sip.messages.refused" "SIP messages that could not be taken, by reason.";
     CALLS_LEFT "trunkline.media.calls.left" "Calls left to another site.";

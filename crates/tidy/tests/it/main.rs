@@ -4,7 +4,6 @@
 #![allow(clippy::unwrap_used, reason = "a test that cannot go on fails")]
 
 mod folders;
-mod gate;
 mod host;
 mod links;
 mod phone_numbers;
@@ -31,7 +30,7 @@ const LAYERS: &[(&str, &str)] = &[
         "model directory-rules agent-state-rules proto api runtime runtime-log runtime-places runtime-stores runtime-keys spill billing channels media",
     ),
     ("crates/buckets", "https"),
-    ("crates/connectors", "https"),
+    ("crates/connectors", "channels-rules https"),
     ("crates/document", BELOW_RULES),
     ("crates/exports", "buckets model"),
     // An API that the host named would rebuild every service when it changes.

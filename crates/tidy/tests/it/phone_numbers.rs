@@ -8,7 +8,6 @@ const PARSER: &str = "crates/model/src/vocabulary/phone/";
 const DECODERS: &[&str] = &[
     "crates/model/src/contact/personal.rs",
     "crates/rules/channels/src/search.rs",
-    "crates/rules/media/src/destinations.rs",
     "proto/src/convert/field.rs",
     "services/gateway/src/auth/number_masking.rs",
     "services/reporting/src/privacy/mod.rs",

@@ -2,8 +2,8 @@
 
 use trunkline_model::facts::calendar::parse_date;
 use trunkline_model::facts::{
-    Activity, AlertThresholds, ApprovalScope, DefinitionKind, DirectoryFact, Measure, Price, PricedPer, Role,
-    Rostering, Tariff, Trunk, WorkRules, WrapUpMode,
+    Activity, AlertThresholds, ApprovalScope, CallLimits, DefinitionKind, DirectoryFact, Measure, Price,
+    PricedPer, Role, Rostering, Tariff, Trunk, WorkRules, WrapUpMode,
 };
 use trunkline_model::vocabulary::{
     AlertKind, Channel, LEVEL_MAX, Millis, QueuePlan, RecordingRule, Share, SkillLevel, StepAction, Term,
@@ -61,6 +61,7 @@ use crate::convert::quality::has_choices_or_guidance;
 /// Version 38: work rules limit overtime and keep a balance of hours; an older directory would drop both.
 /// Version 39: shift templates are for some work rules; an older reader would give them to all agents.
 /// Version 40: leave has types and quotas, and shifts are split; an older reader would apply no limit, and plan work in the gap.
+/// Version 41: calls have daily limits, with their alerts, and SIP passwords are marked as short; an older reader would obey neither.
 pub(super) fn version_of(fact: &DirectoryFact) -> u32 {
     let below = |skill: &SkillLevel| skill.level < LEVEL_MAX;
     let plain_trunk =
@@ -78,6 +79,13 @@ pub(super) fn version_of(fact: &DirectoryFact) -> u32 {
             || it.shift_templates.iter().any(|it| it.gap_ms != Millis::ZERO)
     };
     match fact {
+        DirectoryFact::OperatorDefined(it) if it.call_limits != CallLimits::default() => 41,
+        DirectoryFact::AgentDefined(it) if it.sip_password_short => 41,
+        DirectoryFact::AlertsAcknowledged {
+            kind: AlertKind::AgentCallLimit | AlertKind::NumberCallLimit,
+            ..
+        } => 41,
+        DirectoryFact::ChangeProposed(it) if it.facts.iter().any(|it| version_of(it) == 41) => 41,
         DirectoryFact::OperatorDefined(it) if has_leave_or_gaps(&it.rostering) => 40,
         DirectoryFact::ChangeProposed(it) if it.facts.iter().any(|it| version_of(it) == 40) => 40,
         DirectoryFact::OperatorDefined(it)

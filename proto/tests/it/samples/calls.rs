@@ -3,7 +3,7 @@
 pub mod interpreters;
 
 use trunkline_model::facts::{
-    CallRule, ContactFact, DirectoryFact, NumberPlan, NumberZone, Operator, Rewrite, Trunk,
+    CallLimits, CallRule, ContactFact, DirectoryFact, NumberPlan, NumberZone, Operator, Rewrite, Trunk,
 };
 use trunkline_model::samples;
 use trunkline_model::vocabulary::{AgentId, ContactId, LegId, Millis, OfferId, Party};
@@ -207,6 +207,18 @@ pub fn carriers() -> Vec<Sample<DirectoryFact>> {
                     ..Trunk::new(id("trk_first"), "sip.example.net".to_owned())
                 }],
                 call_rules: vec![CallRule { prefix: "+7".to_owned(), allowed: true }],
+                ..samples::operator()
+            }),
+            "operator opr_northwind defined, months in Europe/Berlin",
+        ),
+        (
+            "call_limits",
+            DirectoryFact::OperatorDefined(Operator {
+                call_limits: CallLimits {
+                    agent_count_max: 800,
+                    number_count_max: 50,
+                    external_ms_max: Millis(60_000),
+                },
                 ..samples::operator()
             }),
             "operator opr_northwind defined, months in Europe/Berlin",

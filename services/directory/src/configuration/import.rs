@@ -416,7 +416,9 @@ impl<'a> Import<'a> {
             }
         };
         let same_password = |it: &Agent| {
-            !keys.contains_key("sip_user") && sip_digests(&it.sip_user, password).1 == it.sip_ha1_sha256
+            !keys.contains_key("sip_user")
+                && it.sip_password_short == Agent::is_short_password(password)
+                && sip_digests(&it.sip_user, password).1 == it.sip_ha1_sha256
         };
         if !password.is_empty() && !known.is_some_and(same_password) {
             keys.insert("sip_password".to_owned(), password.into());

@@ -130,6 +130,20 @@ fn a_password_is_kept_as_its_digests_alone() {
     assert_eq!(anna.sip_ha1_md5, "602dc7b3928a149b0774b9ae73853fdf");
     assert_eq!(anna.sip_ha1_sha256, "39bf42007f6e45702bddaa98ac706f02ee80bae2e401a17daa8e17e91a037df6");
     assert!(!format!("{wanted:?}").contains("correct horse"));
+    let short = |it| {
+        crate::common::read(&GOOD.replace("correct horse", it)).wanted.agents[0].wanted.sip_password_short
+    };
+    assert_eq!(["twelve-chars", "одиннадцать"].map(short), [false, true]);
+}
+
+#[test]
+fn a_limit_of_calls_is_not_zero() {
+    let told =
+        told(&GOOD.replace(
+            "operator:\n",
+            "operator:\n  call_limits: { calls_per_agent: 0, external_call_max: 0s }\n",
+        ));
+    assert_eq!(told.matches("a limit of calls is above zero").count(), 2, "{told}");
 }
 
 #[test]
@@ -207,7 +221,7 @@ fn an_unknown_missing_or_repeated_key_is_told_with_its_place() {
         "  time_zone: Europe/Berlin\nskills",
         "  timezone: Europe/Berlin\nskills",
         expect![[r#"
-            4:3 unknown key `timezone`; known here: id, name, time_zone, number_plan, not_ready_reasons, waiting_count_max, trunks, number_zones, rule_sets, agents_may_call, agents_may_not_call, agent_names, sellers, callers_for_readers, pay, scorecards, staff_groups, sites, rosters, alerts
+            4:3 unknown key `timezone`; known here: id, name, time_zone, number_plan, not_ready_reasons, waiting_count_max, trunks, number_zones, rule_sets, agents_may_call, agents_may_not_call, call_limits, agent_names, sellers, callers_for_readers, pay, scorecards, staff_groups, sites, rosters, alerts
         "#]],
     );
     check(

@@ -26,6 +26,7 @@ operator:
     - { id: rul_ru-debt, preset: ru-debt }
   agents_may_call: ["+1"]
   agents_may_not_call: ["+1900"]
+  call_limits: { calls_per_agent: 800, calls_per_number: 50, external_call_max: 3h }
   agent_names: hidden
   callers_for_readers: shown
   alerts: { wait: 45s, service_level: 85.5 %, margin: 1 %, contacts_min: 4, break: 20m }

@@ -16,7 +16,8 @@ use crate::common::GOOD;
 use crate::common::world::{NOW, Process, World};
 
 fn agents(numbers: std::ops::Range<u32>) -> String {
-    let agent = |it| format!("  - {{ id: agt_{it}, name: Müller, sip_user: u{it}, sip_password: secret }}\n");
+    let agent =
+        |it| format!("  - {{ id: agt_{it}, name: Müller, sip_user: u{it}, sip_password: twelve-chars }}\n");
     std::iter::once("agents:\n".to_owned()).chain(numbers.map(agent)).collect()
 }
 

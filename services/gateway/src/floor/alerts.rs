@@ -1,5 +1,6 @@
 //! Gathers the states of queues and agents, and has the rules decide which alerts there are.
 
+use std::collections::BTreeSet;
 use std::sync::Arc;
 use std::time::Duration;
 
@@ -12,6 +13,7 @@ use trunkline_gateway_rules::{
     AgentActivity, AgentStatus, Alert, AlertRules, AlertSubject, Breach, QueueLevel, QueueStatus, Roster,
     SupervisorScope, group,
 };
+use trunkline_media_api::v1::ReachedCallLimit;
 use trunkline_model::vocabulary::{AgentId, CompanyId, IdError, SiteId, TeamId, Timestamp};
 use trunkline_proto::common::v1::Channel;
 use trunkline_proto::convert::alert_kind_number;
@@ -20,7 +22,7 @@ use trunkline_routing_api::v1::QueueView;
 use trunkline_runtime::deadline;
 use trunkline_runtime::grpc::{RejectionKind, status_of};
 
-use super::{figures, roster, text};
+use super::{FIGURES_AGE_MAX, figures, roster, text};
 use crate::Gateway;
 
 /// A service that takes longer is reported as unavailable, and does not delay the others' alerts.
@@ -35,17 +37,19 @@ pub(super) async fn list(
     let (team_id, site_id): (Option<TeamId>, Option<SiteId>) =
         (optional(&request.team_id)?, optional(&request.site_id)?);
     let for_queues = Arc::clone(&gateway.upstreams);
-    let (agents, queues, today, inboxes) = tokio::join!(
+    let (agents, queues, today, inboxes, call_limits) = tokio::join!(
         in_time(agent_statuses(gateway)),
         in_time(gateway.floor.queues.get(Duration::ZERO, async move { for_queues.queues().await })),
         in_time(figures(gateway)),
         in_time(failing_inboxes(gateway)),
+        in_time(reached_call_limits(gateway)),
     );
     let sources = [
         ("agent-state", agents.is_none()),
         ("routing", queues.is_none()),
         ("reporting", today.is_none()),
         ("channels", inboxes.is_none()),
+        ("media", call_limits.is_none()),
     ];
     let unavailable_services =
         sources.iter().filter(|(_, away)| *away).map(|(name, _)| (*name).to_owned()).collect();
@@ -78,6 +82,19 @@ pub(super) async fn list(
             breaches.push(Breach::of_failing_inbox(inbox, Timestamp(failing.since_ms)));
         }
     }
+    // Several nodes may have met one limit.
+    let mut at_limit = BTreeSet::new();
+    for reached in call_limits.iter().flat_map(|it| it.iter()) {
+        let queue = reached.queue_id.parse().ok().and_then(|it| keys.directory().queue(&it, now));
+        let queue = queue.filter(|it| company_shown(it.company_id.as_str()));
+        let agent = reached.agent_id.parse().ok().and_then(|it| keys.directory().agent(&it, now));
+        let agent =
+            agent.filter(|it| covers(it.agent_id.as_str()) && (site_id.is_none() || it.site_id == site_id));
+        let subject = queue.map(|it| AlertSubject::Queue(it.queue_id.clone()));
+        let subject = subject.or(agent.map(|it| AlertSubject::Agent(it.agent_id.clone())));
+        let subject = subject.filter(|it| at_limit.insert(it.clone()));
+        breaches.extend(subject.map(|it| Breach::of_call_limit(it, Timestamp(reached.since_ms))));
+    }
     for company in keys.directory().companies(now).filter(|it| company_shown(it.company_id.as_str())) {
         let warnings = keys.directory().certification_warnings(&company.company_id, now);
         breaches.extend(
@@ -104,6 +121,15 @@ async fn failing_inboxes(gateway: &Gateway) -> Result<Arc<Vec<FailingInbox>>, St
     }
     let upstreams = Arc::clone(&gateway.upstreams);
     gateway.floor.failing_inboxes.get(Duration::ZERO, async move { upstreams.failing_inboxes().await }).await
+}
+
+/// Media is not asked while no trunk is defined: an operator without calls need not run it.
+async fn reached_call_limits(gateway: &Gateway) -> Result<Arc<Vec<ReachedCallLimit>>, Status> {
+    if gateway.keys.read().directory().trunk(None, gateway.platform.clock.now()).is_none() {
+        return Ok(Arc::default());
+    }
+    let upstreams = Arc::clone(&gateway.upstreams);
+    gateway.floor.call_limits.get(FIGURES_AGE_MAX, async move { upstreams.reached_call_limits().await }).await
 }
 
 async fn in_time<T>(asked: impl Future<Output = Result<T, Status>>) -> Option<T> {

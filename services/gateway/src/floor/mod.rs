@@ -15,6 +15,7 @@ use tonic::Status;
 use trunkline_channels_api::v1::FailingInbox;
 use trunkline_gateway_api::v1 as pb;
 use trunkline_gateway_rules::{AgentStatus, Roster, SupervisorScope};
+use trunkline_media_api::v1::ReachedCallLimit;
 use trunkline_model::vocabulary::SkillLevel;
 use trunkline_proto::common::v1::Channel;
 use trunkline_reporting_api::v1::GetTodayFiguresResponse;
@@ -37,6 +38,7 @@ pub(crate) struct FloorCache {
     queues: Polled<Vec<QueueView>>,
     figures: Polled<GetTodayFiguresResponse>,
     failing_inboxes: Polled<Vec<FailingInbox>>,
+    call_limits: Polled<Vec<ReachedCallLimit>>,
     roster: Mutex<Option<Derived<Roster>>>,
 }
 
@@ -47,6 +49,7 @@ impl Default for FloorCache {
             queues: Polled::new(STATES_FRESH_FOR),
             figures: Polled::new(FIGURES_FRESH_FOR),
             failing_inboxes: Polled::new(FIGURES_FRESH_FOR),
+            call_limits: Polled::new(FIGURES_FRESH_FOR),
             roster: Mutex::default(),
         }
     }

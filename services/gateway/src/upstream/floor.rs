@@ -7,7 +7,7 @@ use tonic::transport::Channel;
 use tonic::{Code, Status};
 use trunkline_agent_state_api::v1::{AgentSlot, AgentView, ListAgentsRequest};
 use trunkline_media_api::v1::media_service_client::MediaServiceClient;
-use trunkline_media_api::v1::{DescribeNodeRequest, FailingTrunk};
+use trunkline_media_api::v1::{DescribeNodeRequest, FailingTrunk, ReachedCallLimit};
 use trunkline_reporting_api::v1::intraday_service_client::IntradayServiceClient;
 use trunkline_reporting_api::v1::{
     GetContactPartiesRequest, GetContactPartiesResponse, GetTodayFiguresRequest, GetTodayFiguresResponse,
@@ -24,6 +24,7 @@ use crate::surface::Service;
 const AGENTS_AGE_MAX: Duration = Duration::from_secs(30);
 /// A voter that is behind the copy sends no changes, and without a leader it stays behind. After this it is asked for all agents.
 const CHANGES_TIME_MAX: Duration = Duration::from_millis(1_500);
+const NODE_TIME_MAX: Duration = Duration::from_secs(1);
 
 #[derive(Default)]
 pub(super) struct AgentsCopy {
@@ -40,6 +41,19 @@ impl Upstreams {
         let nodes =
             futures::future::try_join_all(self.media.nodes().await?.into_iter().map(describe)).await?;
         Ok(nodes.into_iter().flat_map(|it| it.into_inner().failing_trunks).collect())
+    }
+
+    /// The daily limits of calls that are reached, the earliest first. A node that is away hides nothing of the others'.
+    pub(crate) async fn reached_call_limits(&self) -> Result<Vec<ReachedCallLimit>, Status> {
+        let describe = |channel| async move {
+            let mut client = MediaServiceClient::new(channel);
+            deadline::timeout(NODE_TIME_MAX, client.describe_node(DescribeNodeRequest {})).await.ok()?.ok()
+        };
+        let nodes = futures::future::join_all(self.media.nodes().await?.into_iter().map(describe)).await;
+        let mut reached: Vec<_> =
+            nodes.into_iter().flatten().flat_map(|it| it.into_inner().reached_call_limits).collect();
+        reached.sort_by_key(|it| it.since_ms);
+        Ok(reached)
     }
 
     /// Selects from every agent's state. Only the changes since the last call are fetched. Any voter may answer, so that the

@@ -63,9 +63,7 @@ fn digits(text: &str) -> Result<Vec<Key>, Status> {
 fn not_placed(why: NotPlaced) -> Status {
     let (kind, code) = match &why {
         NotPlaced::NotOpened(why) => return not_opened(why),
-        NotPlaced::Refused(DialRefusal::NotAllowed) => {
-            (RejectionKind::FailedPrecondition, "NUMBER_NOT_ALLOWED")
-        }
+        NotPlaced::Refused(DialRefusal::Denied(why)) => (RejectionKind::FailedPrecondition, why.code()),
         NotPlaced::Refused(DialRefusal::NoQueue) => (RejectionKind::InvalidArgument, "UNKNOWN_QUEUE"),
         NotPlaced::Refused(DialRefusal::SeveralCompanies) => (RejectionKind::InvalidArgument, "NO_QUEUE"),
         NotPlaced::Refused(DialRefusal::NotReady) => (RejectionKind::FailedPrecondition, "NOT_READY"),

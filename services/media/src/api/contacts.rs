@@ -79,6 +79,7 @@ pub(crate) fn not_opened(why: &NotOpened) -> Status {
         NotOpened::Closed | NotOpened::NoOperator => (RejectionKind::Unavailable, "NOT_OPEN"),
         NotOpened::OtherPool(why) => return not_owned(*why),
         NotOpened::NoTrunk => (RejectionKind::FailedPrecondition, "NO_TRUNK"),
+        NotOpened::Number(_) => (RejectionKind::FailedPrecondition, "NUMBER_NOT_ALLOWED"),
         NotOpened::Full => (RejectionKind::Unavailable, "NODE_FULL"),
         NotOpened::UnknownQueue(_) => (RejectionKind::InvalidArgument, "UNKNOWN_QUEUE"),
         NotOpened::OtherChannel { .. } => (RejectionKind::InvalidArgument, "OTHER_CHANNEL"),
@@ -110,16 +111,6 @@ impl ContactApi {
             let why = format!("{agent_id} serves no queue {queue_id}");
             status_of(RejectionKind::NotFound, "UNKNOWN_QUEUE", why)
         })
-    }
-
-    /// Keeps an agent from reaching a forbidden number by promising it a callback. A callback needs no rule that allows it.
-    fn check_not_forbidden(&self, number: &PhoneNumber) -> Result<(), Status> {
-        let directory = self.0.directory.read();
-        if directory.call_rule(number, self.0.now()) == Some(false) {
-            let why = "operator.agents_may_not_call forbids this number";
-            return Err(status_of(RejectionKind::FailedPrecondition, "NUMBER_NOT_ALLOWED", why));
-        }
-        Ok(())
     }
 
     async fn open(&self, order: OpenRequest, traceparent: &str) -> Result<(String, bool), Status> {
@@ -243,7 +234,6 @@ impl ContactService for ContactApi {
             ..api::ScheduleCallbackRequest::default()
         };
         let callback = scheduled_callback(&wanted, self.0.now())?;
-        self.check_not_forbidden(&callback.number)?;
         let about = about(it.reference, it.subject, String::new(), it.agent_id)?;
         let (contact_id, known) = self
             .open(

@@ -7,3 +7,4 @@ pub(crate) mod campaigns;
 pub(crate) mod contacts;
 pub(crate) mod offers;
 pub(crate) mod prompts;
+pub(crate) mod trunks;

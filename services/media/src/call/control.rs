@@ -27,17 +27,18 @@ impl ContactTask {
             }
             _ => Availability::Ready,
         };
-        let (directory, now, leg_id) =
-            (self.node.directory.read(), self.node.now(), self.node.platform.mint.leg());
-        let context = ControlContext {
-            directory: &directory,
-            now,
-            cell: self.stream.cell,
-            leg_id,
-            availability,
-            has_device,
+        let mut decided = {
+            let (directory, cell) = (&self.node.directory.read(), self.stream.cell);
+            let (now, leg_id) = (self.node.now(), self.node.platform.mint.leg());
+            let context = ControlContext { directory, now, cell, leg_id, availability, has_device };
+            self.engine.decide(agent_id, command, &context)
         };
-        self.engine.decide(agent_id, command, &context).inspect_err(|why| {
+        if let Some(request) = decided.as_ref().ok().and_then(|it| self.engine.would_dial(it))
+            && let Err(why) = Box::pin(self.node.check_dial(&request)).await
+        {
+            decided = Err(why.into());
+        }
+        decided.inspect_err(|why| {
             info!(contact_id = %self.stream.contact_id, %agent_id, reason = why.code(), "refused a call control command");
         })
     }

@@ -1,7 +1,7 @@
 //! Performs the outputs of a contact's state machine.
 
 use tracing::{debug, error, warn};
-use trunkline_media_rules::{Endpoint, HangUpCause, Input, LegRef, Output};
+use trunkline_media_rules::{CallSignal, Endpoint, HangUpCause, Input, LegRef, Output};
 use trunkline_model::facts::campaigns::CallStage;
 use trunkline_model::vocabulary::{AgentId, CompanyId, LegId, PhoneNumber};
 
@@ -17,7 +17,7 @@ impl ContactTask {
     pub(super) async fn perform(&mut self, output: Output) -> Result<(), Fenced> {
         match output {
             Output::Record { at, facts } => return self.record(at, facts).await,
-            Output::Dial { leg, leg_id, to } => self.dial(leg, leg_id, &to),
+            Output::Dial { leg, leg_id, to } => Box::pin(self.dial(leg, leg_id, &to)).await,
             Output::Ring(leg) => self.legs.get_mut(&Role::Party(leg)).into_iter().for_each(|leg| leg.ring(false)),
             Output::Answer(LegRef::Caller) => self.legs.get_mut(&CALLER).into_iter().for_each(|leg| leg.answer()),
             Output::Answer(leg) => {
@@ -71,7 +71,7 @@ impl ContactTask {
             }
             Output::Language { language } => self.language = language,
             Output::Note { text } => self.caller_id.note = text,
-            Output::ResolveExit { visit, reason, to } => self.again.push_back(match self.node.resolve_destination(&to, self.shown_number()) {
+            Output::ResolveExit { visit, reason, to } => self.again.push_back(match self.node.resolve_destination(&to, self.callback_number()) {
                 Ok(to) => Input::Leave { visit, reason, to },
                 Err(missing) => {
                     warn!(contact_id = %self.stream.contact_id, missing, "could not find the destination of a way out");
@@ -130,7 +130,12 @@ impl ContactTask {
         self.caller_id.number.as_ref().map(PhoneNumber::reveal)
     }
 
-    fn dial(&mut self, leg: LegRef, leg_id: LegId, to: &Endpoint) {
+    /// The number at which the caller would be called back, and for which company.
+    pub(super) fn callback_number(&self) -> Option<(&CompanyId, &PhoneNumber)> {
+        self.engine.company_id().zip(self.caller_id.number.as_ref())
+    }
+
+    async fn dial(&mut self, leg: LegRef, leg_id: LegId, to: &Endpoint) {
         let role = Role::Party(leg.clone());
         if let (LegRef::Agent(offer_id), Endpoint::Agent { agent_id, .. }) = (&leg, to) {
             // An agent that is on the line already is not rung: its phone dialled this call, monitors it, or rings for it.
@@ -154,11 +159,6 @@ impl ContactTask {
         let lead = self.campaign.as_mut().filter(|_| leg == LegRef::Caller).and_then(|it| it.route.take());
         if lead.is_some() && !self.may_call_lead() {
             warn!(contact_id = %self.stream.contact_id, "did not call a lead: the log does not have its attempt");
-            let failed = self.input_of(leg, leg_id, &LegEvent::Failed(None));
-            return self.again.extend(failed);
-        }
-        if matches!(to, Endpoint::Number { .. }) && !self.may_dial(&leg, lead.is_some()) {
-            error!(contact_id = %self.stream.contact_id, "did not call a number: the call has not passed the gate");
             let failed = self.input_of(leg, leg_id, &LegEvent::Failed(None));
             return self.again.extend(failed);
         }
@@ -188,12 +188,22 @@ impl ContactTask {
                 phones(uris, if *auto_answer { AutoAnswer::Requested } else { AutoAnswer::No })
             }
             Endpoint::Reconnect(_) => phones(self.redial.uris.clone(), AutoAnswer::Reconnect),
-            Endpoint::Number { number, trunk_id, forwarded } => {
+            Endpoint::Number { request, trunk_id, forwarded } => {
+                // An approval serves one call.
+                let cleared = self.approval.take().is_some() || lead.is_some();
+                let permit = match self.node.permit_dial(request, cleared).await {
+                    Ok(permit) => permit,
+                    Err(why) => {
+                        warn!(%contact_id, %leg_id, %why, "did not dial a number");
+                        let signal = CallSignal::Failed(why.failure());
+                        return self.again.push_back(Input::Called { leg_id, signal });
+                    }
+                };
                 let (caller, dialled) = (caller_id.number.as_ref(), caller_id.dialled.as_ref());
                 let (caller_id, diverted_from) =
                     if *forwarded { (caller, caller.and(dialled)) } else { (dialled, None) };
                 DialTarget::Number(NumberCall {
-                    number,
+                    permit,
                     trunk_id: trunk_id.as_ref(),
                     caller_id,
                     diverted_from,

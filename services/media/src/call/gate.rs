@@ -1,6 +1,6 @@
-//! The contact's way through the gate. No customer's number is dialled without one of the reasons in [`ContactTask::may_dial`].
+//! The contact's questions to the dialler's gate.
 
-use trunkline_media_rules::{Input, LegRef};
+use trunkline_media_rules::Input;
 use trunkline_model::facts::campaigns::CallStage;
 use trunkline_model::vocabulary::{AgentId, Timestamp};
 
@@ -12,22 +12,22 @@ impl ContactTask {
     /// line, so the task may wait for the answer.
     pub(super) async fn check_call(&mut self, stage: CallStage, agent_id: Option<&AgentId>) -> Option<Input> {
         let call = self.engine.gated_call()?;
-        self.permit = None;
+        self.approval = None;
         let (cell, contact_id) = (self.stream.cell, &self.stream.contact_id);
         let query =
             GateQuery { call, cell, contact_id, agent_id, stage, customer_requested: false, due_at: None };
         match self.node.check_call(query).await {
-            Ok(permit) => {
-                self.permit = agent_id.map(|it| (permit, it.clone()));
+            Ok(approval) => {
+                self.approval = agent_id.map(|it| (approval, it.clone()));
                 None
             }
             Err(why) => Some(Input::CallRefused { retry_at: why.retry_at(self.node.now()) }),
         }
     }
 
-    /// Asks again if agent-state took so long to accept the agent that the permit has expired.
-    pub(super) async fn renew_permit(&mut self) -> Option<Input> {
-        let (_, agent_id) = self.permit.take_if(|(it, _)| !it.is_valid(self.node.now()))?;
+    /// Asks again if agent-state took so long to accept the agent that the approval has expired.
+    pub(super) async fn renew_approval(&mut self) -> Option<Input> {
+        let (_, agent_id) = self.approval.take_if(|(it, _)| !it.is_valid(self.node.now()))?;
         self.check_call(CallStage::Dial, Some(&agent_id)).await
     }
 
@@ -36,16 +36,5 @@ impl ContactTask {
         let refused =
             if self.engine.is_callback_due(now) { self.check_call(CallStage::Due, None).await } else { None };
         refused.unwrap_or(Input::Tick)
-    }
-
-    /// Whether this leg may go to a trunk. A permit serves one call. A transfer or a consultation is made for a caller on the line.
-    pub(super) fn may_dial(&mut self, leg: &LegRef, has_campaign_permit: bool) -> bool {
-        match leg {
-            LegRef::Caller => {
-                self.permit.take().is_some() || has_campaign_permit || self.engine.caller_requested_callback()
-            }
-            LegRef::External(_) => true,
-            LegRef::Agent(_) | LegRef::Supervisor(_) => false,
-        }
     }
 }

@@ -20,7 +20,7 @@ impl ContactTask {
     pub(super) fn ask(&mut self, number: u32, question: FlowQuery) {
         let answer = match question {
             FlowQuery::Way(to) => {
-                let way = self.node.resolve_destination(&to, self.shown_number());
+                let way = self.node.resolve_destination(&to, self.callback_number());
                 let told = |missing: &String| {
                     warn!(contact_id = %self.stream.contact_id, missing, "could not find the destination of a step");
                 };

@@ -144,7 +144,7 @@ impl ContactTask {
         if let Some(leg) = self.legs.get_mut(&agent(&offer_id)).filter(|_| granted) {
             leg.acknowledge().await;
         }
-        if granted && let Some(refused) = self.renew_permit().await {
+        if granted && let Some(refused) = self.renew_approval().await {
             self.feed(self.node.now(), refused);
         }
         self.feed(

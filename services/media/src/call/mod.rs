@@ -51,7 +51,7 @@ use self::trace::Trace;
 use crate::integration::bot::BotLink;
 use crate::leg::{Leg, LegMeasurement, Legs};
 use crate::node::agent_calls::{CallPublisher, CallSnapshot};
-use crate::node::gate::CallPermit;
+use crate::node::gate::GateApproval;
 use crate::node::inbox::{CallMessage, INBOX_LEN_MAX, Inbox, LegSignal};
 use crate::node::writer::LeasedWriter;
 use crate::node::{Node, watch_audio};
@@ -147,7 +147,7 @@ pub(crate) fn start(node: &Arc<Node>, writer: &Arc<LeasedWriter>, start: CallSta
         node: Arc::clone(node),
         writer: Arc::clone(writer),
         stream,
-        engine: Contact::default(),
+        engine: Contact::new(node.directory.read().call_limits(at)),
         legs: Legs::of_contact(node, &outbox, contact_id.clone()),
         audio: Audio::new(node.plane.clone()),
         reservations: Reservations::new(node, writer.epoch()),
@@ -170,7 +170,7 @@ pub(crate) fn start(node: &Arc<Node>, writer: &Arc<LeasedWriter>, start: CallSta
         accepts_pending: 0,
         begun,
         campaign,
-        permit: None,
+        approval: None,
         inbox,
         outbox,
     };
@@ -231,7 +231,7 @@ struct ContactTask {
     begun: Option<oneshot::Sender<()>>,
     campaign: Option<CampaignLink>,
     /// The gate's yes to the next call to the customer, and the agent that makes it.
-    permit: Option<(CallPermit, AgentId)>,
+    approval: Option<(GateApproval, AgentId)>,
 }
 
 /// The search for an agent's lost device.

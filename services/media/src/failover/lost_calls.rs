@@ -92,6 +92,8 @@ impl Lost<'_> {
             let leg = Leg::inherited(node, leg_id.clone(), dialog, Some(&legs[0].1))?;
             legs.push((Role::Party(party), leg));
         }
+        let outside = legs.iter_mut().filter(|(role, _)| !matches!(role, Role::Party(LegRef::Agent(_))));
+        outside.for_each(|(_, leg)| leg.count_line());
         let number = call.caller.clone().filter(|_| !call.dialog.withheld);
         let taken = TakenOver {
             contact_id: self.contact_id.clone(),

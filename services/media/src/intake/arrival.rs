@@ -43,6 +43,7 @@ pub(crate) fn arrive(node: &Arc<Node>, transaction: ServerTransaction) -> Option
     call.leg_id = leg.leg_id.clone();
     let mut company_id = None;
     if let Plan::Serve(service) = &mut call.plan {
+        leg.count_line();
         service.ring_ms = Millis(node.config.ring_ms);
         match leg.open_audio(None) {
             Ok(()) => company_id = Some(service.company_id.clone()),

@@ -3,7 +3,7 @@
 use std::collections::BTreeMap;
 use std::sync::Arc;
 
-use trunkline_directory_rules::Directory;
+use trunkline_directory_rules::{Directory, NumberSource};
 use trunkline_media_rules::{
     DestinationResolver, Input, LeadCall, PermitRefusal, PermitTerms, RING_MAX, serves,
 };
@@ -158,9 +158,7 @@ fn prepare(
     if !(Millis(1)..=RING_MAX).contains(&call.ring_ms) {
         return Err(format!("the ring time is outside 1 to {} ms", RING_MAX.0));
     }
-    if directory.call_rule(&call.number, now) == Some(false) {
-        return Err("a rule of operator.agents_may_call forbids this number".to_owned());
-    }
+    directory.check_number(&call.number, NumberSource::Configured, now).map_err(|it| it.to_string())?;
     let defined = directory.operator(now).map(|it| it.trunks.as_slice()).unwrap_or_default();
     let mut trunks = node.trunks.lock().order(defined, None, node.platform.mint.random(), now);
     trunks.retain(|trunk| call.trunk_id.as_ref().is_none_or(|only| *only == trunk.trunk_id));

@@ -3,6 +3,7 @@
 use std::sync::Arc;
 
 use tokio::sync::oneshot;
+use trunkline_directory_rules::{NumberRefusal, NumberSource};
 use trunkline_media_rules::{GatedCall, Input, OpenedContact, OtherPool};
 use trunkline_model::facts::About;
 use trunkline_model::facts::campaigns::CallStage;
@@ -63,6 +64,8 @@ pub(crate) enum NotOpened {
     NoOperator,
     #[error("no trunk is defined to call numbers through: add one to the operator's `trunks`")]
     NoTrunk,
+    #[error(transparent)]
+    Number(#[from] NumberRefusal),
     #[error(transparent)]
     NotPermitted(#[from] NotPermitted),
     #[error(transparent)]
@@ -160,7 +163,9 @@ impl Node {
             let (directory, now) = (self.directory.read(), self.now());
             let queue = directory.queue(queue_id, now).filter(|it| it.company_id == *company_id);
             let company = queue.and(directory.company(company_id, now));
-            company.ok_or_else(|| NotOpened::UnknownQueue(queue_id.clone()))?.cell
+            let cell = company.ok_or_else(|| NotOpened::UnknownQueue(queue_id.clone()))?.cell;
+            directory.check_number(&callback.number, NumberSource::Customer(company_id), now)?;
+            cell
         };
         if self.references.lock().has(company_id, &about.reference) {
             return Ok(());

@@ -2,7 +2,9 @@
 
 use std::sync::Arc;
 
-use trunkline_media_rules::{CallFor, DialParty, DialRefusal, Target, placed_terms, queue_to_call_for};
+use trunkline_media_rules::{
+    CallFor, CallKind, DialParty, DialRefusal, DialRequest, Target, placed_terms, queue_to_call_for,
+};
 use trunkline_model::facts::About;
 use trunkline_model::vocabulary::{AgentId, ContactId};
 
@@ -72,6 +74,10 @@ pub(crate) async fn place(
         let queue = queue_to_call_for(&directory, agent.agent_id, &number, queue, now)?;
         (queue.company_id.clone(), queue.queue_id.clone())
     };
+    let request =
+        DialRequest { kind: CallKind::Manual(agent.agent_id.clone()), company_id, queue_id, number };
+    node.check_dial(&request).await.map_err(DialRefusal::from)?;
+    let DialRequest { company_id, queue_id, number, .. } = request;
     let (terms, owner) = placed_terms(agent.agent_id.clone(), now);
     let placed = Some(phone.map_or(CallPlacement::AtDesk, |leg| CallPlacement::ByPhone(Box::new(leg))));
     let callback =

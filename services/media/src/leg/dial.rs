@@ -3,7 +3,7 @@
 use std::sync::Arc;
 
 use tracing::{debug, info};
-use trunkline_media_rules::number_plan;
+use trunkline_media_rules::{DialPermit, number_plan};
 use trunkline_model::facts::Trunk;
 use trunkline_model::vocabulary::{ContactId, LegId, OfferId, PhoneNumber, TrunkId};
 
@@ -14,6 +14,7 @@ use super::trunk_call::{Route, TrunkCall};
 use super::{Dialling, Leg, LegEvent, LegState};
 use crate::node::Node;
 use crate::node::inbox::{CalledPhone, Inbox, PhoneSignal};
+use crate::node::outbound::TrunkLine;
 use crate::plane::PlaneError;
 use crate::sip::message::Method;
 use crate::sip::session_timer::SessionTimer;
@@ -57,7 +58,7 @@ pub(crate) enum AutoAnswer {
 }
 
 pub(crate) struct NumberCall<'a> {
-    pub number: &'a PhoneNumber,
+    pub permit: DialPermit,
     pub trunk_id: Option<&'a TrunkId>,
     /// The number that the called party sees, unless the trunk has its own.
     pub caller_id: Option<&'a PhoneNumber>,
@@ -183,7 +184,7 @@ impl Leg {
             format!("<sip:{}@{}>", user.as_deref().unwrap_or("anonymous"), node.stack.advertised())
         };
         let uri = |trunk: &Trunk| {
-            uri_at(&number_plan::for_trunk(trunk.number_plan.as_ref(), call.number), &trunk.address)
+            uri_at(&number_plan::for_trunk(trunk.number_plan.as_ref(), call.permit.number()), &trunk.address)
         };
         let from = address(first, own.or(first.caller_id.as_ref()).or(call.caller_id));
         let (mut invite, local_tag, call_id) = invitation(node, &uri(first), &from, &mut session);
@@ -209,9 +210,10 @@ impl Leg {
         let mut leg = Self::new(node, leg_id, state, Some(session), None);
         leg.dialog_ids = vec![(call_id, local_tag)];
         let lead = call.lead.map(|it| it.contact_id.clone());
-        let called = CalledPhone::External(leg.key);
+        let (called, line) = (CalledPhone::External(leg.key), TrunkLine::new(node, None));
+        leg.line = Some(Arc::clone(&line));
         tokio::spawn(
-            TrunkCall { node: Arc::clone(node), called, cancel, contact: inbox.clone(), lead }
+            TrunkCall { node: Arc::clone(node), called, cancel, contact: inbox.clone(), lead, line }
                 .run(invite, routes),
         );
         Ok(leg)

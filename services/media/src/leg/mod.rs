@@ -13,7 +13,7 @@ mod requests;
 pub(crate) mod ringing;
 pub(crate) mod session;
 mod set;
-pub(crate) mod trunk_call;
+mod trunk_call;
 
 use std::sync::Arc;
 use std::sync::atomic::{AtomicU64, Ordering};
@@ -22,7 +22,7 @@ use tokio::sync::mpsc;
 use tokio_util::sync::CancellationToken;
 use trunkline_media_rules::HangUpCause;
 use trunkline_model::facts::{CallFailure, SipDialog};
-use trunkline_model::vocabulary::{AgentId, ContactEndCause, Key, LegId};
+use trunkline_model::vocabulary::{AgentId, ContactEndCause, Key, LegId, TrunkId};
 
 pub(crate) use self::dial::{AutoAnswer, DialTarget, LeadRoute, NumberCall, PhoneCall, is_browser};
 use self::incoming::Incoming;
@@ -35,6 +35,8 @@ use self::session::{ANSWERED_ELSEWHERE, Cancel, Session};
 pub(crate) use self::set::{LegUpdate, Legs};
 use crate::node::Node;
 use crate::node::inbox::LegKey;
+use crate::node::numbers::trunk_at;
+use crate::node::outbound::TrunkLine;
 use crate::plane::LegHandle;
 use crate::registrar::answers_probe;
 use crate::sip::dialog::Dialog;
@@ -73,6 +75,7 @@ pub(crate) struct Leg {
     /// A re-INVITE of ours is under way.
     reinviting: bool,
     muted: bool,
+    line: Option<Arc<TrunkLine>>,
 }
 
 enum LegState {
@@ -160,6 +163,7 @@ impl Leg {
             resuming: false,
             reinviting: false,
             muted: false,
+            line: None,
         }
     }
 
@@ -219,6 +223,20 @@ impl Leg {
                 None => answers_probe(&node, &binding, peer).await,
             }
         })
+    }
+
+    /// The trunk at the party's address. `None` for an agent or a browser.
+    fn trunk_id(&self) -> Option<TrunkId> {
+        let dialog =
+            self.dialog.as_ref().filter(|_| self.agent_id.is_none() && self.is_browser() != Some(true))?;
+        let directory = self.node.directory.read();
+        let trunk = trunk_at(&directory, &self.node.trunks.lock(), dialog.peer.address.ip(), self.node.now());
+        trunk.map(|it| it.trunk_id.clone())
+    }
+
+    /// Counts the line of a call that the carrier has sent, or that a failed node had.
+    pub fn count_line(&mut self) {
+        self.line = Some(TrunkLine::new(&self.node, self.trunk_id()));
     }
 
     /// What another node needs to continue the leg.

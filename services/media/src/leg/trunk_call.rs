@@ -14,6 +14,7 @@ use crate::leg::ringing::{Callee, REDIRECT_COUNT_MAX, call_phone, hang_up_late};
 use crate::leg::session::Cancel;
 use crate::node::Node;
 use crate::node::inbox::{CallMessage, CalledPhone, PhoneSignal};
+use crate::node::outbound::TrunkLine;
 use crate::sip::message::{Message, Start};
 use crate::sip::stack::Peer;
 
@@ -23,7 +24,7 @@ const RESPONSE_TIME_MAX: Millis = Millis(3_000);
 /// How long a trunk that has sent 100 Trying may take until the number rings. Then the next one is tried, if there is one.
 const POST_DIAL_DELAY_MAX: Millis = Millis(8_000);
 
-pub(crate) struct Route {
+pub(super) struct Route {
     pub trunk: Trunk,
     /// The address of the request there.
     pub uri: String,
@@ -43,13 +44,15 @@ enum Attempt {
     Next,
 }
 
-pub(crate) struct TrunkCall {
+pub(super) struct TrunkCall {
     pub node: Arc<Node>,
     pub called: CalledPhone,
     pub cancel: Cancel,
     pub contact: mpsc::Sender<CallMessage>,
     /// The contact, if the call is a campaign's.
     pub lead: Option<ContactId>,
+    /// Shared with the leg, so the line is in use until both have ended.
+    pub line: Arc<TrunkLine>,
 }
 
 impl TrunkCall {
@@ -59,7 +62,7 @@ impl TrunkCall {
         let mut number = 1;
         let mut routes = routes.into_iter().peekable();
         while let Some(route) = routes.next() {
-            if !self.has_line(&route.trunk) {
+            if !self.take_line(&route.trunk).await {
                 continue;
             }
             // A trunk that is not found is tried all the same, so that the log says why.
@@ -80,17 +83,17 @@ impl TrunkCall {
                 }
             }
         }
-        // The trunks that were left are at their limits.
-        let (signal, at) = (PhoneSignal::Refused(503), self.node.now());
+        // The trunks that were left are at their limits. That uses up no attempt of a callback.
+        let signal = if self.lead.is_some() { PhoneSignal::Refused(503) } else { PhoneSignal::Unreachable };
+        let at = self.node.now();
         let _ = self.contact.send(CallMessage::Phone { called: self.called.clone(), signal, at }).await;
     }
 
-    /// Takes a line of a trunk for a campaign's call. Other calls have no limit.
-    fn has_line(&self, trunk: &Trunk) -> bool {
-        self.lead.as_ref().is_none_or(|contact_id| {
-            let share = self.node.trunk_share(trunk);
-            self.node.campaigns.lock().take_line(self.node.now(), contact_id, &share)
-        })
+    async fn take_line(&self, trunk: &Trunk) -> bool {
+        match &self.lead {
+            Some(contact_id) => self.node.take_campaign_line(contact_id, trunk).await,
+            None => self.line.take(trunk).await,
+        }
     }
 
     /// The servers of a trunk, starting with the one that answered last. Those that have asked for a pause are left out, unless all
@@ -114,7 +117,7 @@ impl TrunkCall {
         peer: Option<Peer>,
         (last, other_server): (bool, bool),
     ) -> Attempt {
-        let Self { node, called, cancel, contact, lead } = self;
+        let Self { node, called, cancel, contact, lead, line } = self;
         let (campaign, mut cause) = (lead.is_some(), TrunkRefusal::default());
         let server = peer.as_ref().map(|it| it.address);
         let (outbox, mut signals) = mpsc::channel(16);
@@ -206,6 +209,10 @@ impl TrunkCall {
             }
             if let Some(signal) = lead_signal.filter(|_| campaign) {
                 let _ = contact.send(CallMessage::Lead(signal)).await;
+            }
+            // Before the contact learns of it, and dials its next number.
+            if over && !matches!(signal, PhoneSignal::Answered { .. }) {
+                line.release();
             }
             // When the contact is over, `call_phone` hangs up: the closed channel has no receiver for the signal.
             if let Err(unsent) = contact.send(CallMessage::Phone { called: called.clone(), signal, at }).await

@@ -24,7 +24,8 @@ impl Node {
             self.neighbours.lock().held().filter(|(node_id, _)| **node_id != self.platform.node_id).count();
         let share = TrunkShare::of(trunk, u32::try_from(other_count + 1).unwrap_or(u32::MAX));
         let paused = self.trunks.lock().is_paused(&trunk.trunk_id, self.now());
-        TrunkShare { line_count: if paused { 0 } else { share.line_count }, ..share }
+        let left_count = if paused { 0 } else { self.outbound.lines.lock().left_count(trunk) };
+        TrunkShare { line_count: share.line_count.min(left_count), ..share }
     }
 
     /// Applies a fact of the agents log to the pools. The stand-bys of an earlier run of this node have ended with its lease.

@@ -3,7 +3,7 @@
 use trunkline_directory_rules::Directory;
 use trunkline_media_rules::{DestinationResolver, NextDestination, QueueTerms, Service, shown_as};
 use trunkline_model::facts::{Company, Queue};
-use trunkline_model::vocabulary::{Destination, PhoneNumber, Timestamp};
+use trunkline_model::vocabulary::{CompanyId, Destination, PhoneNumber, Timestamp};
 
 use crate::node::Node;
 
@@ -11,7 +11,7 @@ impl Node {
     pub fn resolve_destination(
         &self,
         to: &Destination,
-        caller: Option<&str>,
+        caller: Option<(&CompanyId, &PhoneNumber)>,
     ) -> Result<NextDestination, String> {
         let directory = self.directory.read();
         DestinationResolver::new(&directory, self.now(), &|| self.platform.mint.leg())

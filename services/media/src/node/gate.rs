@@ -42,11 +42,11 @@ pub(crate) struct GateQuery<'a> {
 }
 
 /// A yes of the gate. Only [`Node::check_call`] makes one.
-pub(crate) struct CallPermit {
+pub(crate) struct GateApproval {
     expires_at: Timestamp,
 }
 
-impl CallPermit {
+impl GateApproval {
     pub fn is_valid(&self, now: Timestamp) -> bool {
         now <= self.expires_at
     }
@@ -110,7 +110,7 @@ impl GateClient {
 }
 
 impl Node {
-    pub async fn check_call(&self, query: GateQuery<'_>) -> Result<CallPermit, NotPermitted> {
+    pub async fn check_call(&self, query: GateQuery<'_>) -> Result<GateApproval, NotPermitted> {
         let (contact_id, stage) = (query.contact_id, query.stage.as_str());
         // From the question on, because the answer may have waited to be read.
         let expires_at = self.now() + PERMIT_MS;
@@ -131,6 +131,6 @@ impl Node {
             }
         };
         self.platform.telemetry.counter(names::CALL_CHECKS, &[("result", result)]).inc();
-        answer.map(|()| CallPermit { expires_at })
+        answer.map(|()| GateApproval { expires_at })
     }
 }

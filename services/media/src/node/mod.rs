@@ -11,6 +11,7 @@ pub(crate) mod followed_state;
 pub(crate) mod gate;
 pub(crate) mod inbox;
 pub(crate) mod numbers;
+pub(crate) mod outbound;
 pub(crate) mod pool;
 pub(crate) mod privacy;
 pub(crate) mod queue_position;
@@ -33,10 +34,11 @@ use tokio::sync::{Notify, Semaphore, mpsc, watch};
 use tracing::warn;
 use trunkline_directory_rules::Directory;
 use trunkline_media_rules::{
-    CampaignCalls, HomeDevices, MediaPool, Neighbours, Phones, RefusedCalls, RoutingOwners, Sites,
+    CampaignCalls, HomeDevices, MediaPool, Neighbours, Phones, RefusedCalls, RoutingOwners,
+    Sites,
 };
 use trunkline_model::facts::{ContactFact, calendar};
-use trunkline_model::vocabulary::{AgentId, Cell, CompanyId, ContactId, Timestamp};
+use trunkline_model::vocabulary::{AgentId, Cell, CompanyId, ContactId, Party, Timestamp};
 use trunkline_runtime::telemetry::names;
 use trunkline_runtime_host::agent_state_client::AgentStateClient;
 use trunkline_runtime_host::owner_client::OwnerClient;
@@ -120,6 +122,7 @@ pub(crate) struct Node {
     pub prompts_changed: Notify,
     pub routing: OwnerClient,
     gate: gate::GateClient,
+    outbound: outbound::Outbound,
     /// A call holds a permit from its INVITE until its first facts are durable.
     pub arrivals: Arc<Semaphore>,
     pub refusals: Mutex<RefusedCalls<RefusedInvite>>,
@@ -167,6 +170,7 @@ impl Node {
             prompts_changed: Notify::new(),
             routing: queue_position::routing(&platform, &agent_state),
             gate: gate::GateClient::new(&platform),
+            outbound: outbound::Outbound::default(),
             sites: Mutex::new(Sites::new(config.site.clone())),
             pool: MediaPool::of(&config.cells),
             closed_cells: watch::Sender::default(),
@@ -382,6 +386,14 @@ impl Node {
             ContactFact::BotEnded { outcome, .. } => {
                 let labels = [("outcome", outcome.as_str())];
                 self.platform.telemetry.counter(names::BOT_CONVERSATIONS, &labels).inc();
+            }
+            ContactFact::OutsideDisconnected { by: Party::System, talked_ms, .. }
+                if *talked_ms >= self.directory.read().call_limits(self.now()).external_ms_max =>
+            {
+                self.platform
+                    .telemetry
+                    .counter(names::CALL_LIMITS_REACHED, &[("limit", "external_call_max")])
+                    .inc();
             }
             ContactFact::ContactEnded { cause, .. } => {
                 let labels = [("cause", cause.as_str())];

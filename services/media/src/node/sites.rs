@@ -38,6 +38,7 @@ impl Node {
             .collect();
         DescribeNodeResponse {
             failing_trunks,
+            reached_call_limits: self.reached_call_limits(),
             node_id: self.platform.node_id.to_string(),
             site: self.config.site.clone(),
             cells: self.config.cells.clone(),

@@ -85,10 +85,12 @@ async fn an_agent_consults_a_colleague_joins_the_three_and_leaves() {
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn a_number_outside_is_called_only_where_a_rule_allows_it() {
     let mut centre = Centre::new().await;
-    for number in ["+1900555000", "+49900555000"] {
+    for (number, why) in
+        [("+12125550100", "no rule of"), ("+49900555000", "forbids"), ("+491377123456", "premium-rate")]
+    {
         let request = ConsultCallRequest { to_number: number.to_owned(), ..centre.consult() };
         let refused = centre.node.calls.consult_call(request).await.unwrap_err();
-        assert!(refused.message().contains("no rule of operator.agents_may_call allows it"), "{refused}");
+        assert!(refused.message().contains(why), "{refused}");
         let request = TransferCallRequest { to_number: number.to_owned(), ..centre.transfer() };
         assert!(centre.node.calls.transfer_call(request).await.is_err());
     }

@@ -35,6 +35,7 @@ pub(super) fn onward(
         Destination::Queue(queue_id) => NextDestination::Queue(Box::new(terms(directory, &queue_id, now))),
         Destination::Flow(flow_id) => NextDestination::Flow(Box::new(service(directory, &flow_id, now))),
         Destination::Number(it) => NextDestination::External(Box::new(ExternalNumber {
+            agent_id: None,
             leg_id: LegId::from_name(&format!("x{:016x}", rng.next_u64())).expect("letters and digits"),
             number: it.number,
             trunk_id: it.trunk_id,

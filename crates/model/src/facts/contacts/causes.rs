@@ -35,7 +35,7 @@ pub enum CallFailure {
     Unanswered,
     /// The call was refused: no such number, not allowed, or not now.
     Refused,
-    /// There is no trunk, or it did not respond, or it offered no usable audio. No phone rang.
+    /// No trunk had a line, responded or offered usable audio, or a daily limit was reached. No phone rang.
     Unreachable,
     /// The call was cancelled: the waiting party hung up, or the node stopped.
     TakenBack,

@@ -20,6 +20,8 @@ pub struct Agent {
     pub sip_ha1_md5: String,
     /// SHA-256 of `user:realm:password`, hex (RFC 7616).
     pub sip_ha1_sha256: String,
+    /// Whether the password is known to be [short](Agent::is_short_password), and so works only from private networks.
+    pub sip_password_short: bool,
     pub team_id: Option<TeamId>,
     /// Its number in the personnel records; may be empty.
     pub staff_number: String,
@@ -48,6 +50,7 @@ impl Agent {
             skills: Vec::new(),
             sip_ha1_md5: String::new(),
             sip_ha1_sha256: String::new(),
+            sip_password_short: false,
             team_id: None,
             staff_number: String::new(),
             team_company_id: None,
@@ -56,6 +59,10 @@ impl Agent {
             work_rule_id: None,
             week_ms: Millis::ZERO,
         }
+    }
+
+    pub fn is_short_password(password: &str) -> bool {
+        password.chars().count() < 12
     }
 
     pub fn takes_calls(&self) -> bool {

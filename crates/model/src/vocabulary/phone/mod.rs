@@ -3,6 +3,7 @@
 mod countries;
 mod dial_plan;
 mod digits;
+mod premium;
 #[cfg(test)]
 mod tests;
 

@@ -1,5 +1,6 @@
 //! What an agent says about a call: a machine answered, the person wants a later call or none, or the lead needs a correction.
 
+use trunkline_directory_rules::NumberSource;
 use trunkline_model::facts::campaigns::{CampaignFact, CloseReason, LeadNumber, ListRow, RowFate};
 use trunkline_model::vocabulary::{AgentId, AttemptId, ContactId, LeadId, Millis, PhoneNumber, Timestamp};
 
@@ -219,7 +220,7 @@ impl Decision<'_> {
             return Ok(());
         } else if !known && lead.numbers.len() >= NUMBER_COUNT_MAX {
             return refused(&format!("the lead has {NUMBER_COUNT_MAX} numbers already"));
-        } else if self.directory.call_rule(number, self.now) == Some(false) {
+        } else if self.directory.check_number(number, NumberSource::Configured, self.now).is_err() {
             return refused("the operator bars calls to it");
         } else if let Some(objection) =
             self.index().objection(&lead.company_id, &[&lead.campaign_id], &digest, None)

@@ -39,7 +39,7 @@ remarks! {
         DigitsLost "digits_lost" "A spreadsheet has rounded the number, and digits are lost: format the column as text.",
         InvalidNumber "invalid_number" "The country has no such telephone number.",
         AmbiguousNumber "ambiguous_number" "The digits can be two different numbers: write the number with + and one country code.",
-        BarredNumber "barred_number" "The operator bars calls to this number (agents_may_not_call).",
+        BarredNumber "barred_number" "The operator bars calls to this number (agents_may_not_call), or it is a premium-rate or satellite number.",
         NoCountry "no_country" "The number has no country code, and the list no country.",
         UnknownZone "unknown_zone" "The time zone is unknown or ambiguous: write it as Europe/Berlin, EST or UTC+3.",
         UnknownPhoneCode "unknown_phone_code" "The row's country code is no country's.",

@@ -127,7 +127,9 @@ impl World {
                 trunks: ["trk_one", "trk_two"]
                     .map(|it| facts::Trunk::new(id(it), "192.0.2.1".to_owned()))
                     .to_vec(),
-                call_rules: vec![facts::CallRule { prefix: "+49900".to_owned(), allowed: false }],
+                call_rules: [("+49900", false), ("+8816", true)]
+                    .map(|(prefix, allowed)| facts::CallRule { prefix: prefix.to_owned(), allowed })
+                    .into(),
                 ..samples::operator()
             }),
             DirectoryFact::CompanyDefined(Company {

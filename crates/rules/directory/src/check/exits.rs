@@ -3,10 +3,9 @@
 use std::collections::{BTreeMap, BTreeSet, VecDeque};
 
 use super::Check;
+use crate::call_rules::exits::{ways_of, ways_of_flow};
 use trunkline_model::facts::{Flow, Queue};
-use trunkline_model::vocabulary::{
-    Channel, CompanyId, Destination, EXITS_MAX, Exit, ExitCause, Millis, StepAction, StepTarget,
-};
+use trunkline_model::vocabulary::{Channel, CompanyId, Destination, EXITS_MAX, Exit, ExitCause, Millis};
 
 const DAY: Millis = Millis(86_400_000);
 /// The range of a voicemail's length limit: from one sentence to the longest message that is still listened to.
@@ -199,7 +198,7 @@ impl Check<'_> {
             }
             Destination::Number(it) => {
                 self.span(format!("{path}.ring"), it.ring_ms, Millis(5_000), Millis(300_000));
-                self.trunk(path, it.trunk_id.as_ref());
+                self.external_number(path, &it.number, it.trunk_id.as_ref());
                 let otherwise = ExitingContact { pressed: false, ..from };
                 self.leads_somewhere(&format!("{path}.otherwise"), otherwise, &it.otherwise);
             }
@@ -227,31 +226,6 @@ fn comes_before(other: &Exit, exit: &Exit) -> bool {
         }
         _ => false,
     }
-}
-
-/// Every exit of a queue, with its path in the document, and whether a DTMF digit triggers it.
-fn ways_of<'a>(path: &str, queue: &'a Queue) -> Vec<(String, bool, &'a Destination)> {
-    let steps =
-        queue.plan.steps.iter().enumerate().filter_map(|(index, step)| {
-            Some((format!("{path}.steps[{index}].to"), false, step.to.as_ref()?))
-        });
-    let exits = queue.plan.exits.iter().enumerate().map(|(index, exit)| {
-        (format!("{path}.exits[{index}].to"), matches!(exit.when, ExitCause::Key(_)), &exit.to)
-    });
-    steps.chain(exits).collect()
-}
-
-/// Likewise for a flow: its destination when closed, and the destinations of its steps.
-fn ways_of_flow<'a>(path: &str, flow: &'a Flow) -> Vec<(String, bool, &'a Destination)> {
-    let closed = flow.closed_to.iter().map(|to| (format!("{path}.closed_to"), false, to));
-    let steps = flow.steps.iter().enumerate().flat_map(|(index, step)| {
-        let (at, asks) = (format!("{path}.steps[{index}]"), matches!(step.act, StepAction::Menu(_)));
-        step.all_ways().filter_map(move |(way, to)| match to {
-            StepTarget::To(to) => Some((format!("{at}{way}.to"), asks && !way.is_empty(), to)),
-            StepTarget::Step(_) => None,
-        })
-    });
-    closed.chain(steps).collect()
 }
 
 /// The queue or flow from which a contact sent to this destination can move on.

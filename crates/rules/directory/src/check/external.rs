@@ -3,9 +3,10 @@
 use std::collections::BTreeSet;
 
 use super::Check;
+use crate::call_rules::check_rules;
 use trunkline_model::facts::Trunk;
 use trunkline_model::facts::calendar::time_zone;
-use trunkline_model::vocabulary::{CallbackTerms, Millis, TrunkId};
+use trunkline_model::vocabulary::{CallbackTerms, Millis, PhoneNumber, TrunkId};
 
 /// More attempts than this would pester the customer.
 const ATTEMPTS_MAX: u32 = 10;
@@ -49,6 +50,8 @@ impl Check<'_> {
                 self.problem(format!("{path}.inbound_lines"), why);
             }
         }
+        let longest = operator.wanted.call_limits.or_default().external_ms_max;
+        self.span(format!("{}.call_limits.external_call_max", operator.path), longest, Millis(1_000), DAY);
         let mut seen = BTreeSet::new();
         for (index, zone) in operator.wanted.number_zones.iter().enumerate() {
             let path = format!("{}.number_zones[{index}]", operator.path);
@@ -81,6 +84,13 @@ impl Check<'_> {
             self.problem(format!("{path}.hours"), "expected a part of one day, as 08:00-21:00");
         }
         self.trunk(path, terms.trunk_id.as_ref());
+    }
+
+    pub(super) fn external_number(&mut self, path: &str, number: &PhoneNumber, trunk_id: Option<&TrunkId>) {
+        if let Err(why) = check_rules(&self.wanted.operator.wanted.call_rules, number) {
+            self.problem(format!("{path}.number"), why.to_string());
+        }
+        self.trunk(path, trunk_id);
     }
 
     pub(super) fn trunk(&mut self, path: &str, trunk_id: Option<&TrunkId>) {

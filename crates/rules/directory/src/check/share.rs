@@ -115,8 +115,8 @@ impl Check<'_> {
     }
 
     fn client_centre(&mut self, path: &str, centre: &ClientCentre) {
-        if centre.number.is_some() {
-            self.trunk(path, centre.trunk_id.as_ref());
+        if let Some(number) = &centre.number {
+            self.external_number(path, number, centre.trunk_id.as_ref());
             self.span(format!("{path}.ring"), centre.ring_ms, Millis(5_000), Millis(300_000));
         }
         if centre.direction == OverflowDirection::ToClient {

@@ -137,6 +137,32 @@ fn the_longest_beginning_says_whose_clock_counts() {
 }
 
 #[test]
+fn no_exit_leads_to_a_barred_number_or_to_a_premium_rate_one_that_no_rule_names() {
+    let exit = |digit, number| {
+        let (number, ring_ms) = (PhoneNumber::parse(number).unwrap(), Millis::from_secs(20));
+        let number = OutsideNumber { number, trunk_id: None, ring_ms, otherwise: Destination::end() };
+        Exit { when: key(digit), after_ms: Millis::ZERO, to: Destination::Number(Box::new(number)) }
+    };
+    check(
+        |it| {
+            let rule = |(prefix, allowed): (&str, _)| trunkline_model::facts::CallRule {
+                prefix: prefix.into(),
+                allowed,
+            };
+            it.operator.wanted.trunks = vec![trunk("a", "192.0.2.1")];
+            it.operator.wanted.call_rules =
+                [("+49", true), ("+49180", false), ("+499001111111", true)].map(rule).into();
+            it.queues[0].wanted.plan.exits =
+                vec![exit("1", "+491801234567"), exit("2", "+499001234567"), exit("3", "+499001111111")];
+        },
+        expect![[r#"
+            companies[0].queues[0].exits[0].to.number: operator.agents_may_not_call forbids this number
+            companies[0].queues[0].exits[1].to.number: a premium-rate or satellite number needs its own range in operator.agents_may_call
+        "#]],
+    );
+}
+
+#[test]
 fn a_number_outside_needs_a_trunk_and_what_comes_behind_it_is_looked_at_too() {
     let number = |trunk: Option<&str>, otherwise| {
         Destination::Number(Box::new(OutsideNumber {

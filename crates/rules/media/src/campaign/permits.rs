@@ -185,11 +185,15 @@ impl CampaignCalls {
         }
     }
 
+    pub fn line_count(&self, trunk_id: &TrunkId) -> u32 {
+        self.trunks.get(trunk_id).map_or(0, |it| it.call_count)
+    }
+
     /// How many more calls these trunks allow at once; `u32::MAX` without a limit.
     pub fn free_line_count(&self, trunks: &[TrunkShare]) -> u32 {
         let free = |trunk: &TrunkShare| match trunk.line_count {
             u32::MAX => u32::MAX,
-            count => count.saturating_sub(self.trunks.get(&trunk.trunk_id).map_or(0, |it| it.call_count)),
+            count => count.saturating_sub(self.line_count(&trunk.trunk_id)),
         };
         trunks.iter().map(free).fold(0, u32::saturating_add)
     }

@@ -12,6 +12,7 @@ use self::ring_time::RingTime;
 use super::callback::{QueuePlace, leg_of};
 use super::{AfterPrompt, Call, Contact, IvrResult, Phase, Timer};
 use crate::campaign::TrunkRefusal;
+use crate::dialling::CallKind;
 use crate::dialling::placed_terms;
 use crate::input::{CallSignal, LeadCall, LeadSignal, NextDestination, Offer, OpenedContact};
 use crate::offer_leg::release;
@@ -214,7 +215,8 @@ impl Contact {
         });
         self.record(now, facts);
         self.timers.set(Timer::RingLimit, now + ring_ms);
-        let to = Endpoint::Number { number, trunk_id, forwarded: false };
+        let request = service.dial_request(CallKind::Campaign, number);
+        let to = Endpoint::Number { request, trunk_id, forwarded: false };
         self.outputs.push_back(Output::Dial { leg: LegRef::Caller, leg_id, to });
         self.phase = Phase::CallingLead(service);
     }

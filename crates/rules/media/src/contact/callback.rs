@@ -4,6 +4,7 @@
 //! queue visit ends and the next one counts from the same time. The promise is in the log, so it outlives the media node.
 
 use super::{AfterPrompt, Call, Contact, IvrResult, Phase, Timer, Timers};
+use crate::dialling::CallKind;
 use crate::input::{CallSignal, Offer, ResumedCallback, Service};
 use crate::offer_leg::release;
 use crate::output::{Endpoint, LegRef, Output};
@@ -286,10 +287,17 @@ impl Contact {
         let leg_id = leg_of(&contact_id, attempt).unwrap_or_else(|| call.leg_id.clone());
         let (number, terms) = (callback.promise.number.clone(), &callback.promise.terms);
         let (trunk_id, until) = (terms.trunk_id.clone(), now + terms.ring_ms);
+        let kind = match (&callback.placed_by, &waits) {
+            (Some(_), _) if self.attempt.is_some() => CallKind::Campaign,
+            (Some(agent_id), _) => CallKind::Manual(agent_id.clone()),
+            _ if callback.promise.due_at.is_none() => CallKind::RequestedCallback,
+            (None, waits) => CallKind::ScheduledCallback(waits.as_ref().map(|it| it.offer.agent_id.clone())),
+        };
         facts.push(ContactFact::CallbackBegun { contact_id, leg_id: leg_id.clone(), attempt });
         self.record(now, facts);
         self.timers.set(Timer::RingLimit, until);
-        let to = Endpoint::Number { number, trunk_id, forwarded: false };
+        let request = place.service.dial_request(kind, number);
+        let to = Endpoint::Number { request, trunk_id, forwarded: false };
         self.outputs.push_back(Output::Dial { leg: LegRef::Caller, leg_id: leg_id.clone(), to });
         self.phase = Phase::CallingBack { place, leg_id, since: now, waits };
     }

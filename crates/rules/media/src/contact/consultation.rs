@@ -7,6 +7,7 @@ use self::interpreter::InterpreterLeg;
 pub use self::interpreter::InterpreterRequest;
 use super::callback::QueuePlace;
 use super::{Call, Contact, Phase, Timer};
+use crate::dialling::CallKind;
 use crate::input::{CallSignal, ConsultedParty, InterpreterCall, Offer, QueueTerms, Service};
 use crate::offer_leg::release;
 use crate::output::{Endpoint, LegRef, Output};
@@ -196,9 +197,16 @@ impl Contact {
         };
         let (mut dial, mut wait_max, mut interpreter_leg) = (None, RING_TIME_MAX, None);
         let (contact_id, company_id) = (call.contact_id.clone(), place.service.company_id.clone());
-        let call_number = |leg_id: LegId, number: PhoneNumber, trunk_id, interpreter| {
+        let (service, agent_id) = (place.service.clone(), offer.agent_id.clone());
+        let call_number = |leg_id: LegId, number: PhoneNumber, trunk_id, interpreter: Option<_>| {
+            let kind =
+                if interpreter.is_some() { CallKind::Interpreter } else { CallKind::Transfer(agent_id) };
             // The company's number is shown: the consulted party may call back there.
-            let to = Endpoint::Number { number: number.clone(), trunk_id, forwarded: false };
+            let to = Endpoint::Number {
+                request: service.dial_request(kind, number.clone()),
+                trunk_id,
+                forwarded: false,
+            };
             dial = Some(Output::Dial { leg: LegRef::External(leg_id.clone()), leg_id: leg_id.clone(), to });
             let target = ConsultationTarget::Number { leg_id: leg_id.clone(), number: number.clone() };
             (ContactFact::OutsideCalled { contact_id, company_id, leg_id, number, interpreter }, target)

@@ -4,13 +4,13 @@
 use super::agent_call::{AgentCall, CallPhase, CallRole, ConsultationPhase};
 use super::consultation::{InterpreterRequest, TRANSFER_WAIT_MAX};
 use super::{Contact, Phase};
-use crate::dialling::Availability;
+use crate::dialling::{Availability, CallKind, DialDenial, DialRequest};
 use crate::input::{
     ConsultedParty, ExternalNumber, Input, NextDestination, QueueTerms, RecordingAction, Target, Transfer,
 };
 use crate::output::LegRef;
 use crate::refusal::CallRefusal;
-use trunkline_directory_rules::Directory;
+use trunkline_directory_rules::{Directory, NumberSource};
 use trunkline_model::vocabulary::{
     AgentId, Cell, Channel, LegId, Millis, MonitorMode, Owner, PhoneNumber, QueueId, Timestamp,
 };
@@ -171,6 +171,22 @@ impl Contact {
         }
     }
 
+    /// The call to a carrier that the input of an agent's command would make.
+    pub fn would_dial(&self, input: &Input) -> Option<DialRequest> {
+        let Phase::Talking { place, offer, .. } = &self.phase else { return None };
+        let (kind, number) = match input {
+            Input::Transfer(it) if let Target::Number(number) = &it.target => {
+                (CallKind::Transfer(offer.agent_id.clone()), number)
+            }
+            Input::Consult(ConsultedParty::Number { number, .. }) => {
+                (CallKind::Transfer(offer.agent_id.clone()), number)
+            }
+            Input::Consult(ConsultedParty::Interpreter(it)) => (CallKind::Interpreter, &it.number),
+            _ => return None,
+        };
+        Some(*place.service.dial_request(kind, number.clone()))
+    }
+
     /// The call of the agent that has the caller.
     fn own_call(&self, agent_id: &AgentId) -> Result<AgentCall, CallRefusal> {
         self.held_by(agent_id).ok_or(CallRefusal::NotTheirs)?;
@@ -211,7 +227,9 @@ impl Contact {
             Target::Number(number) => {
                 context.check_number(number)?;
                 let (leg_id, number, ring_ms) = (context.leg_id.clone(), number.clone(), TRANSFER_RING_TIME);
-                let external = ExternalNumber { leg_id, number, trunk_id: None, ring_ms, otherwise: back };
+                let agent_id = Some(agent_id.clone());
+                let external =
+                    ExternalNumber { leg_id, number, trunk_id: None, ring_ms, agent_id, otherwise: back };
                 Ok((NextDestination::External(Box::new(external)), None))
             }
         }
@@ -304,9 +322,7 @@ impl ControlContext<'_> {
 
     /// Refuses numbers that no rule of the operator allows, so that a stolen password causes no toll fraud.
     fn check_number(&self, number: &PhoneNumber) -> Result<(), CallRefusal> {
-        if !self.directory.may_call(number, self.now) {
-            return Err(CallRefusal::NumberNotAllowed);
-        }
+        self.directory.check_number(number, NumberSource::Agent, self.now).map_err(DialDenial::from)?;
         self.directory.trunk(None, self.now).map(drop).ok_or(CallRefusal::NoTrunk)
     }
 }

@@ -2,6 +2,7 @@
 
 use super::callback::QueuePlace;
 use super::{Contact, End, Phase, Timer};
+use crate::dialling::CallKind;
 use crate::input::{CallSignal, ExternalNumber};
 use crate::output::{Endpoint, LegRef, Output};
 use trunkline_model::facts::{CallFailure, ContactFact};
@@ -26,7 +27,7 @@ impl Contact {
         mut facts: Vec<ContactFact>,
     ) {
         let Some(call) = &self.call else { return };
-        let ExternalNumber { leg_id, number, trunk_id, ring_ms, .. } = (*external).clone();
+        let ExternalNumber { leg_id, number, trunk_id, ring_ms, agent_id, .. } = (*external).clone();
         facts.push(ContactFact::OutsideCalled {
             contact_id: call.contact_id.clone(),
             company_id: place.service.company_id.clone(),
@@ -36,8 +37,9 @@ impl Contact {
         });
         self.record(now, facts);
         self.timers.set(Timer::RingLimit, now + ring_ms);
+        let request = place.service.dial_request(agent_id.map_or(CallKind::Exit, CallKind::Transfer), number);
         let (leg, to) =
-            (LegRef::External(leg_id.clone()), Endpoint::Number { number, trunk_id, forwarded: true });
+            (LegRef::External(leg_id.clone()), Endpoint::Number { request, trunk_id, forwarded: true });
         self.outputs.extend([Output::Ringback(LegRef::Caller), Output::Dial { leg, leg_id, to }]);
         self.phase = Phase::External { place, external, stage: Stage::Ringing(now) };
     }
@@ -63,6 +65,7 @@ impl Contact {
                     dialog: None,
                 };
                 self.timers.cancel(&Timer::RingLimit);
+                self.limit_external(now);
                 self.record(now, vec![connected]);
                 self.outputs
                     .push_back(Output::Connect(vec![LegRef::Caller, LegRef::External(called.clone())]));
@@ -73,6 +76,15 @@ impl Contact {
             }
             _ => {}
         }
+    }
+
+    /// Two outside parties have been alone with each other since then. No agent will end their call, and the operator pays for it.
+    pub(super) fn limit_external(&mut self, since: Timestamp) {
+        self.timers.set(Timer::ExternalLimit, since + self.limits.or_default().external_ms_max);
+    }
+
+    pub(super) fn external_too_long(&mut self, now: Timestamp) {
+        self.end(now, End { cause: ContactEndCause::FlowedOut, by: Party::System, flow_out: None });
     }
 
     /// The number did not answer: the contact goes on to the next destination of its plan.

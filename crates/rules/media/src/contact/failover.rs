@@ -87,9 +87,11 @@ impl Contact {
                     number,
                     trunk_id: None,
                     ring_ms: Millis::ZERO,
+                    agent_id: None,
                     otherwise: NextDestination::end(),
                 };
                 let place = QueuePlace { service, visit, enqueued_at };
+                self.limit_external(since);
                 self.phase =
                     Phase::External { place, external: Box::new(external), stage: Stage::Talking(since) };
             }

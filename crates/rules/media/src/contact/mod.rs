@@ -46,7 +46,7 @@ use crate::input::{CallSignal, ExternalNumber, IncomingCall, Input, Offer, Plan,
 use crate::offer_leg::PastOffers;
 use crate::output::{LegRef, Output};
 use crate::ring_group::RingGroup;
-use trunkline_model::facts::{CallFailure, ContactFact, FlowOutReason, OfferFailure};
+use trunkline_model::facts::{CallFailure, CallLimits, ContactFact, FlowOutReason, OfferFailure};
 use trunkline_model::kernel::{Engine, Timers};
 use trunkline_model::vocabulary::{
     AgentId, ContactEndCause, LegId, Millis, OfferId, Party, RecordingEnd, Timestamp,
@@ -69,6 +69,7 @@ pub struct Contact {
     attempt: Option<Box<Attempt>>,
     /// The parties of the conversation that are cut off.
     silent: Vec<LegRef>,
+    limits: CallLimits,
 }
 
 #[derive(Debug, Default)]
@@ -172,6 +173,7 @@ enum Timer {
     Announcement,
     CallBack,
     RingLimit,
+    ExternalLimit,
     VoicemailLimit,
     ConsultationLimit,
     NextDigit,
@@ -207,6 +209,7 @@ impl Engine for Contact {
                 Timer::WaitLimit => self.waited_too_long(now),
                 Timer::Announcement => self.announce(now),
                 Timer::CallBack => self.callback_due(now),
+                Timer::ExternalLimit => self.external_too_long(now),
                 Timer::VoicemailLimit => self.voicemail_over(now),
                 Timer::ConsultationLimit => self.consultation_failed(now, CallFailure::Unanswered),
                 Timer::NextDigit => self.send_next_digit(now),
@@ -330,6 +333,10 @@ impl Engine for Contact {
         self.end_unanswered_outbound(now);
         self.dismiss_supervisors(now);
         self.forget_departed();
+        debug_assert!(
+            !matches!(self.phase, Phase::External { .. }) || self.timers.next_timeout().is_some(),
+            "a call to an external number without an agent has a deadline"
+        );
     }
 
     fn poll(&mut self) -> Option<Output> {
@@ -343,6 +350,10 @@ impl Engine for Contact {
 
 /// Arrival, answer and prompts.
 impl Contact {
+    pub fn new(limits: CallLimits) -> Self {
+        Self { limits, ..Self::default() }
+    }
+
     /// Whether the caller talks to an agent or to an external number.
     pub fn is_connected(&self) -> bool {
         matches!(self.phase, Phase::Talking { .. } | Phase::External { .. })
@@ -365,6 +376,7 @@ impl Contact {
             | Timer::Announcement
             | Timer::CallBack
             | Timer::NextDigit
+            | Timer::ExternalLimit
             | Timer::VoicemailLimit
             | Timer::Greeting
             | Timer::AgentWait => false,

@@ -127,8 +127,15 @@ impl Contact {
             }
             ConsultationTarget::Number { leg_id, number } => {
                 let (ring_ms, otherwise) = (Millis::ZERO, NextDestination::end());
-                let external =
-                    Box::new(ExternalNumber { leg_id, number, trunk_id: None, ring_ms, otherwise });
+                let external = Box::new(ExternalNumber {
+                    leg_id,
+                    number,
+                    trunk_id: None,
+                    ring_ms,
+                    agent_id: None,
+                    otherwise,
+                });
+                self.limit_external(now);
                 self.phase = Phase::External { place, external, stage: ExternalStage::Talking(joined_at) };
             }
         }
@@ -170,6 +177,7 @@ impl Contact {
             number,
             trunk_id: None,
             ring_ms: RING_TIME_MAX,
+            agent_id: None,
             otherwise: to,
         });
         self.phase = Phase::External { place, external, stage: ExternalStage::Ringing(called_at) };

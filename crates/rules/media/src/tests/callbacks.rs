@@ -94,7 +94,7 @@ fn who_is_called_back_keeps_its_place_and_talks_to_the_agent_who_waited_for_it()
               > Answer(Agent(ofr_1))
               > Ringback(Agent(ofr_1))
             @605010 CallbackBegun {leg_id: leg_1-1, attempt: 1}
-              > Dial {leg: Caller, leg_id: leg_1-1, to: Number {number: +…11, trunk_id: Some(trk_carrier), forwarded: false}}
+              > Dial {leg: Caller, leg_id: leg_1-1, to: Number {request: DialRequest {kind: RequestedCallback, number: +…11}, trunk_id: Some(trk_carrier), forwarded: false}}
               > Connect([Caller, Agent(ofr_1)])
             @612000 LegAnswered {leg_id: leg_1-1, party: Caller, agent_id: None} + ContactConnected {visit: 2, offer_id: ofr_1, leg_id: leg_agent-1, waited_ms: 612000ms}
             @700000 ContactDisconnected {offer_id: ofr_1, talked_ms: 88000ms, by: Caller} + ContactEnded {cause: Completed, by: Caller, sip_status: None}
@@ -124,7 +124,7 @@ fn who_is_called_first_waits_at_the_front_of_the_queue() {
               > DetachCaller
             @0 ContactQueueRequested {visit: 2, priority: 1, enqueued_at: @-5000, required_skills: [skl_sales], , keeps_place: true, caller_absent: true}
             @600000 OfferWithdrawn {offer_id: ofr_1, by: System} + ContactFlowedOut {visit: 2, waited_ms: 600000ms, reason: CallbackBegun} + CallbackBegun {leg_id: leg_1-1, attempt: 1}
-              > Dial {leg: Caller, leg_id: leg_1-1, to: Number {number: +…11, trunk_id: Some(trk_carrier), forwarded: false}}
+              > Dial {leg: Caller, leg_id: leg_1-1, to: Number {request: DialRequest {kind: RequestedCallback, number: +…11}, trunk_id: Some(trk_carrier), forwarded: false}}
               > Release {offer_id: ofr_1, token: 101, outcome: CallerGone}
             @606000 LegAnswered {leg_id: leg_1-1, party: Caller, agent_id: None} + ContactQueueRequested {visit: 3, priority: 1, enqueued_at: @-5000, required_skills: [skl_sales], , keeps_place: true}
               > Music {class: "default"}
@@ -166,7 +166,7 @@ fn who_does_not_answer_is_called_as_often_as_was_promised_and_no_agent_is_kept()
               > Answer(Agent(ofr_1))
               > Ringback(Agent(ofr_1))
             @11010 CallbackBegun {leg_id: leg_1-1, attempt: 1}
-              > Dial {leg: Caller, leg_id: leg_1-1, to: Number {number: +…11, trunk_id: Some(trk_carrier), forwarded: false}}
+              > Dial {leg: Caller, leg_id: leg_1-1, to: Number {request: DialRequest {kind: RequestedCallback, number: +…11}, trunk_id: Some(trk_carrier), forwarded: false}}
             @41010 CallbackFailed {leg_id: leg_1-1, reason: Unanswered, rang_ms: 30000ms} + ContactFlowedOut {visit: 2, waited_ms: 41010ms, reason: CallbackFailed}
               > HangUp {leg: Caller}
               > HangUp {leg: Agent(ofr_1)}
@@ -178,7 +178,7 @@ fn who_does_not_answer_is_called_as_often_as_was_promised_and_no_agent_is_kept()
               > Answer(Agent(ofr_2))
               > Ringback(Agent(ofr_2))
             @103010 CallbackBegun {leg_id: leg_1-2, attempt: 2}
-              > Dial {leg: Caller, leg_id: leg_1-2, to: Number {number: +…11, trunk_id: Some(trk_carrier), forwarded: false}}
+              > Dial {leg: Caller, leg_id: leg_1-2, to: Number {request: DialRequest {kind: RequestedCallback, number: +…11}, trunk_id: Some(trk_carrier), forwarded: false}}
             @104000 CallbackFailed {leg_id: leg_1-2, reason: Busy, rang_ms: 990ms} + ContactFlowedOut {visit: 3, waited_ms: 2990ms, reason: CallbackFailed} + ContactEnded {cause: NotReached, by: System, sip_status: None}
               > HangUp {leg: Caller}
               > HangUp {leg: Agent(ofr_2)}
@@ -220,7 +220,7 @@ fn what_fails_on_our_side_is_no_attempt() {
               > Answer(Agent(ofr_1))
               > Ringback(Agent(ofr_1))
             @1010 CallbackBegun {leg_id: leg_1-1, attempt: 1}
-              > Dial {leg: Caller, leg_id: leg_1-1, to: Number {number: +…11, trunk_id: Some(trk_carrier), forwarded: false}}
+              > Dial {leg: Caller, leg_id: leg_1-1, to: Number {request: DialRequest {kind: RequestedCallback, number: +…11}, trunk_id: Some(trk_carrier), forwarded: false}}
             @2000 CallbackFailed {leg_id: leg_1-1, reason: Unreachable, rang_ms: 990ms} + ContactFlowedOut {visit: 2, waited_ms: 2000ms, reason: CallbackFailed}
               > HangUp {leg: Caller}
               > HangUp {leg: Agent(ofr_1)}
@@ -232,7 +232,7 @@ fn what_fails_on_our_side_is_no_attempt() {
               > Answer(Agent(ofr_2))
               > Ringback(Agent(ofr_2))
             @101010 CallbackBegun {leg_id: leg_1-2, attempt: 2}
-              > Dial {leg: Caller, leg_id: leg_1-2, to: Number {number: +…11, trunk_id: Some(trk_carrier), forwarded: false}}
+              > Dial {leg: Caller, leg_id: leg_1-2, to: Number {request: DialRequest {kind: RequestedCallback, number: +…11}, trunk_id: Some(trk_carrier), forwarded: false}}
             @102000 CallbackFailed {leg_id: leg_1-2, reason: Unreachable, rang_ms: 990ms} + ContactFlowedOut {visit: 3, waited_ms: 40000ms, reason: CallbackFailed}
               > HangUp {leg: Caller}
               > HangUp {leg: Agent(ofr_2)}
@@ -244,7 +244,7 @@ fn what_fails_on_our_side_is_no_attempt() {
               > Answer(Agent(ofr_3))
               > Ringback(Agent(ofr_3))
             @201010 CallbackBegun {leg_id: leg_1-3, attempt: 3}
-              > Dial {leg: Caller, leg_id: leg_1-3, to: Number {number: +…11, trunk_id: Some(trk_carrier), forwarded: false}}
+              > Dial {leg: Caller, leg_id: leg_1-3, to: Number {request: DialRequest {kind: RequestedCallback, number: +…11}, trunk_id: Some(trk_carrier), forwarded: false}}
             @202000 CallbackFailed {leg_id: leg_1-3, reason: Refused, rang_ms: 990ms} + ContactFlowedOut {visit: 4, waited_ms: 40000ms, reason: CallbackFailed}
               > HangUp {leg: Caller}
               > HangUp {leg: Agent(ofr_3)}
@@ -276,7 +276,7 @@ fn an_agent_who_hangs_up_while_the_phone_rings_ends_the_call_and_not_the_promise
               > Answer(Agent(ofr_1))
               > Ringback(Agent(ofr_1))
             @11010 CallbackBegun {leg_id: leg_1-1, attempt: 1}
-              > Dial {leg: Caller, leg_id: leg_1-1, to: Number {number: +…11, trunk_id: Some(trk_carrier), forwarded: false}}
+              > Dial {leg: Caller, leg_id: leg_1-1, to: Number {request: DialRequest {kind: RequestedCallback, number: +…11}, trunk_id: Some(trk_carrier), forwarded: false}}
             @12000 CallbackFailed {leg_id: leg_1-1, reason: TakenBack, rang_ms: 990ms} + ContactFlowedOut {visit: 2, waited_ms: 12000ms, reason: CallbackFailed}
               > HangUp {leg: Caller}
               > HangUp {leg: Agent(ofr_1)}
@@ -405,7 +405,7 @@ fn a_node_that_stops_leaves_the_promise_to_who_comes_next() {
               > DetachCaller
             @0 ContactQueueRequested {visit: 2, priority: 1, enqueued_at: @-5000, required_skills: [skl_sales], , keeps_place: true, caller_absent: true}
             @600000 OfferWithdrawn {offer_id: ofr_1, by: System} + ContactFlowedOut {visit: 2, waited_ms: 600000ms, reason: CallbackBegun} + CallbackBegun {leg_id: leg_1-1, attempt: 1}
-              > Dial {leg: Caller, leg_id: leg_1-1, to: Number {number: +…11, trunk_id: Some(trk_carrier), forwarded: false}}
+              > Dial {leg: Caller, leg_id: leg_1-1, to: Number {request: DialRequest {kind: RequestedCallback, number: +…11}, trunk_id: Some(trk_carrier), forwarded: false}}
               > Release {offer_id: ofr_1, token: 101, outcome: CallerGone}
             @606000 LegAnswered {leg_id: leg_1-1, party: Caller, agent_id: None} + ContactQueueRequested {visit: 3, priority: 1, enqueued_at: @-5000, required_skills: [skl_sales], , keeps_place: true}
               > Music {class: "default"}
@@ -445,7 +445,7 @@ fn a_node_that_stops_leaves_the_promise_to_who_comes_next() {
               > Answer(Agent(ofr_1))
               > Ringback(Agent(ofr_1))
             @2010 CallbackBegun {leg_id: leg_1-1, attempt: 1}
-              > Dial {leg: Caller, leg_id: leg_1-1, to: Number {number: +…11, trunk_id: Some(trk_carrier), forwarded: false}}
+              > Dial {leg: Caller, leg_id: leg_1-1, to: Number {request: DialRequest {kind: RequestedCallback, number: +…11}, trunk_id: Some(trk_carrier), forwarded: false}}
             @3000 CallbackFailed {leg_id: leg_1-1, reason: TakenBack, rang_ms: 990ms} + ContactFlowedOut {visit: 2, waited_ms: 3000ms, reason: Drained}
               > HangUp {leg: Caller}
               > HangUp {leg: Agent(ofr_1)}
@@ -459,6 +459,7 @@ fn a_node_that_stops_leaves_the_promise_to_who_comes_next() {
 #[test]
 fn whoever_was_put_through_outside_is_not_called_back_when_the_node_is_lost() {
     let outside = ExternalNumber {
+        agent_id: None,
         leg_id: id("leg_outside"),
         number: PhoneNumber::parse("+49305550900").unwrap(),
         trunk_id: None,

@@ -92,6 +92,7 @@ fn an_agent_hands_the_caller_on_to_a_queue_a_colleague_or_a_number() {
     );
     let number = PhoneNumber::parse("+49305550900").unwrap();
     let outside = ExternalNumber {
+        agent_id: Some(id("agt_anna")),
         leg_id: id("leg_outside"),
         number: number.clone(),
         trunk_id: None,
@@ -105,7 +106,7 @@ fn an_agent_hands_the_caller_on_to_a_queue_a_colleague_or_a_number() {
         expect![[r#"
             @20000 ContactDisconnected {offer_id: ofr_1, talked_ms: 19000ms, by: Agent} + ContactTransferred {to_queue_id: None, to_agent_id: None, to_number: Some(+…00)} + OutsideCalled {leg_id: leg_outside, number: +…00}
               > Ringback(Caller)
-              > Dial {leg: External(leg_outside), leg_id: leg_outside, to: Number {number: +…00, trunk_id: None, forwarded: true}}
+              > Dial {leg: External(leg_outside), leg_id: leg_outside, to: Number {request: DialRequest {kind: Transfer(agt_anna), number: +…00}, trunk_id: None, forwarded: true}}
               > HangUp {leg: Agent(ofr_1)}
               > Release {offer_id: ofr_1, token: 101, outcome: Completed}
             @40000 OutsideFailed {leg_id: leg_outside, reason: Unanswered, rang_ms: 20000ms}
@@ -145,7 +146,7 @@ fn the_caller_waits_for_the_person_whose_phone_rang_when_the_agent_hung_up() {
               > Music {class: "default"}
               > Ringback(Agent(ofr_1))
               > Consulting {offer_id: ofr_1, token: 101}
-              > Dial {leg: External(leg_outside), leg_id: leg_outside, to: Number {number: +…00, trunk_id: None, forwarded: false}}
+              > Dial {leg: External(leg_outside), leg_id: leg_outside, to: Number {request: DialRequest {kind: Transfer(agt_anna), number: +…00}, trunk_id: None, forwarded: false}}
             @12000 ContactDisconnected {offer_id: ofr_1, talked_ms: 11000ms, by: Agent} + ContactTransferred {to_queue_id: None, to_agent_id: None, to_number: Some(+…00)}
               > HangUp {leg: Agent(ofr_1)}
               > Release {offer_id: ofr_1, token: 101, outcome: Completed}
@@ -307,7 +308,7 @@ fn a_number_outside_is_consulted_joined_and_left_with_the_caller() {
               > Music {class: "default"}
               > Ringback(Agent(ofr_1))
               > Consulting {offer_id: ofr_1, token: 101}
-              > Dial {leg: External(leg_outside), leg_id: leg_outside, to: Number {number: +…00, trunk_id: None, forwarded: false}}
+              > Dial {leg: External(leg_outside), leg_id: leg_outside, to: Number {request: DialRequest {kind: Transfer(agt_anna), number: +…00}, trunk_id: None, forwarded: false}}
             @14000 OutsideConnected {visit: 1, leg_id: leg_outside, rang_ms: 4000ms}
               > Connect([Agent(ofr_1), External(leg_outside)])
             @44000 ContactJoined {leg_id: leg_outside, offer_id: None, agent_id: None}
@@ -332,7 +333,7 @@ fn a_number_outside_is_consulted_joined_and_left_with_the_caller() {
               > Music {class: "default"}
               > Ringback(Agent(ofr_1))
               > Consulting {offer_id: ofr_1, token: 101}
-              > Dial {leg: External(leg_outside), leg_id: leg_outside, to: Number {number: +…00, trunk_id: None, forwarded: false}}
+              > Dial {leg: External(leg_outside), leg_id: leg_outside, to: Number {request: DialRequest {kind: Transfer(agt_anna), number: +…00}, trunk_id: None, forwarded: false}}
             @12000 OutsideFailed {leg_id: leg_outside, reason: Busy, rang_ms: 2000ms}
               > HangUp {leg: External(leg_outside)}
               > Connect([Caller, Agent(ofr_1)])

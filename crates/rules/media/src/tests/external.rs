@@ -13,6 +13,7 @@ fn goes(visit: u32, to: NextDestination) -> Input {
 
 fn outside(otherwise: NextDestination) -> NextDestination {
     NextDestination::External(Box::new(ExternalNumber {
+        agent_id: None,
         leg_id: id("leg_outside"),
         number: PhoneNumber::parse("+49305550900").unwrap(),
         trunk_id: Some(id("trk_first")),
@@ -97,7 +98,7 @@ fn a_caller_is_connected_with_a_number_outside_until_one_of_them_hangs_up() {
         expect![[r#"
             @10 ContactFlowedOut {visit: 1, waited_ms: 10ms, reason: ExitKey} + OutsideCalled {leg_id: leg_outside, number: +…00}
               > Ringback(Caller)
-              > Dial {leg: External(leg_outside), leg_id: leg_outside, to: Number {number: +…00, trunk_id: Some(trk_first), forwarded: true}}
+              > Dial {leg: External(leg_outside), leg_id: leg_outside, to: Number {request: DialRequest {kind: Exit, number: +…00}, trunk_id: Some(trk_first), forwarded: true}}
             @4000 OutsideConnected {visit: 1, leg_id: leg_outside, rang_ms: 3990ms}
               > Connect([Caller, External(leg_outside)])
             @9000 OutsideDisconnected {visit: 1, leg_id: leg_outside, talked_ms: 5000ms, by: Caller} + ContactEnded {cause: FlowedOut, by: Caller, sip_status: None}
@@ -111,7 +112,7 @@ fn a_caller_is_connected_with_a_number_outside_until_one_of_them_hangs_up() {
         expect![[r#"
             @10 ContactFlowedOut {visit: 1, waited_ms: 10ms, reason: ExitKey} + OutsideCalled {leg_id: leg_outside, number: +…00}
               > Ringback(Caller)
-              > Dial {leg: External(leg_outside), leg_id: leg_outside, to: Number {number: +…00, trunk_id: Some(trk_first), forwarded: true}}
+              > Dial {leg: External(leg_outside), leg_id: leg_outside, to: Number {request: DialRequest {kind: Exit, number: +…00}, trunk_id: Some(trk_first), forwarded: true}}
             @4000 OutsideConnected {visit: 1, leg_id: leg_outside, rang_ms: 3990ms}
               > Connect([Caller, External(leg_outside)])
             @9000 OutsideDisconnected {visit: 1, leg_id: leg_outside, talked_ms: 5000ms, by: Outside} + ContactEnded {cause: FlowedOut, by: Outside, sip_status: None}
@@ -130,7 +131,7 @@ fn a_number_outside_that_does_not_answer_leads_on() {
         expect![[r#"
             @10 ContactFlowedOut {visit: 1, waited_ms: 10ms, reason: ExitKey} + OutsideCalled {leg_id: leg_outside, number: +…00}
               > Ringback(Caller)
-              > Dial {leg: External(leg_outside), leg_id: leg_outside, to: Number {number: +…00, trunk_id: Some(trk_first), forwarded: true}}
+              > Dial {leg: External(leg_outside), leg_id: leg_outside, to: Number {request: DialRequest {kind: Exit, number: +…00}, trunk_id: Some(trk_first), forwarded: true}}
             @20010 OutsideFailed {leg_id: leg_outside, reason: Unanswered, rang_ms: 20000ms}
               > HangUp {leg: External(leg_outside)}
               > Music {class: "default"}
@@ -143,7 +144,7 @@ fn a_number_outside_that_does_not_answer_leads_on() {
         expect![[r#"
             @10 ContactFlowedOut {visit: 1, waited_ms: 10ms, reason: ExitKey} + OutsideCalled {leg_id: leg_outside, number: +…00}
               > Ringback(Caller)
-              > Dial {leg: External(leg_outside), leg_id: leg_outside, to: Number {number: +…00, trunk_id: Some(trk_first), forwarded: true}}
+              > Dial {leg: External(leg_outside), leg_id: leg_outside, to: Number {request: DialRequest {kind: Exit, number: +…00}, trunk_id: Some(trk_first), forwarded: true}}
             @500 OutsideFailed {leg_id: leg_outside, reason: Busy, rang_ms: 490ms}
               > HangUp {leg: External(leg_outside)}
               > Music {class: "default"}
@@ -157,8 +158,33 @@ fn a_number_outside_that_does_not_answer_leads_on() {
         expect![[r#"
             @10 ContactFlowedOut {visit: 1, waited_ms: 10ms, reason: ExitKey} + OutsideCalled {leg_id: leg_outside, number: +…00}
               > Ringback(Caller)
-              > Dial {leg: External(leg_outside), leg_id: leg_outside, to: Number {number: +…00, trunk_id: Some(trk_first), forwarded: true}}
+              > Dial {leg: External(leg_outside), leg_id: leg_outside, to: Number {request: DialRequest {kind: Exit, number: +…00}, trunk_id: Some(trk_first), forwarded: true}}
             @500 OutsideFailed {leg_id: leg_outside, reason: TakenBack, rang_ms: 490ms} + ContactEnded {cause: LeftInFlow, by: Caller, sip_status: None}
+              > HangUp {leg: External(leg_outside)}
+              > Closed
+        "#]],
+    );
+}
+
+#[test]
+fn a_caller_talks_to_an_external_number_for_two_hours_at_most() {
+    let hours = |count: i64| count * 3_600_000;
+    check_queued(
+        &[
+            (10, goes(1, outside(NextDestination::end()))),
+            (1_000, called(CallSignal::Answered)),
+            (hours(2) + 999, Input::Tick),
+            (hours(2) + 1_000, Input::Tick),
+        ],
+        expect![[r#"
+            @10 ContactFlowedOut {visit: 1, waited_ms: 10ms, reason: ExitKey} + OutsideCalled {leg_id: leg_outside, number: +…00}
+              > Ringback(Caller)
+              > Dial {leg: External(leg_outside), leg_id: leg_outside, to: Number {request: DialRequest {kind: Exit, number: +…00}, trunk_id: Some(trk_first), forwarded: true}}
+            @1000 OutsideConnected {visit: 1, leg_id: leg_outside, rang_ms: 990ms}
+              > Connect([Caller, External(leg_outside)])
+            @7201000 OutsideDisconnected {visit: 1, leg_id: leg_outside, talked_ms: 7200000ms, by: System} + ContactEnded {cause: FlowedOut, by: System, sip_status: None}
+              > HangUp {leg: Caller, cause: Ended(FlowedOut)}
+              > Connect([])
               > HangUp {leg: External(leg_outside)}
               > Closed
         "#]],

@@ -62,7 +62,7 @@ fn the_line_gets_its_digits_before_the_agent_or_the_caller_hears_it() {
           > Music {class: "default"}
           > Ringback(Agent(ofr_1))
           > Consulting {offer_id: ofr_1, token: 101}
-          > Dial {leg: External(leg_outside), leg_id: leg_outside, to: Number {number: +…00, trunk_id: None, forwarded: false}}
+          > Dial {leg: External(leg_outside), leg_id: leg_outside, to: Number {request: DialRequest {kind: Interpreter, number: +…00}, trunk_id: None, forwarded: false}}
         @14000 OutsideConnected {visit: 1, leg_id: leg_outside, rang_ms: 4000ms}
           > Ringback(Agent(ofr_1))
           > SendDigit {leg: External(leg_outside), key: 4}

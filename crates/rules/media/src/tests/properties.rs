@@ -45,6 +45,7 @@ fn called_back(terms: CallbackTerms) -> NextDestination {
 
 fn outside(otherwise: NextDestination) -> NextDestination {
     NextDestination::External(Box::new(ExternalNumber {
+        agent_id: None,
         leg_id: "leg_outside".parse().unwrap(),
         number: PhoneNumber::parse("+49305550900").unwrap(),
         trunk_id: None,

@@ -118,7 +118,7 @@ fn who_was_promised_a_call_at_a_time_is_called_then_by_whom_it_was_promised() {
           > Answer(Agent(ofr_1))
           > Ringback(Agent(ofr_1))
         @601010 CallbackBegun {leg_id: leg_1-1, attempt: 1}
-          > Dial {leg: Caller, leg_id: leg_1-1, to: Number {number: +…11, trunk_id: Some(trk_carrier), forwarded: false}}
+          > Dial {leg: Caller, leg_id: leg_1-1, to: Number {request: DialRequest {kind: ScheduledCallback(Some(agt_anna)), number: +…11}, trunk_id: Some(trk_carrier), forwarded: false}}
           > Connect([Caller, Agent(ofr_1)])
         @605000 LegAnswered {leg_id: leg_1-1, party: Caller, agent_id: None} + ContactConnected {visit: 1, offer_id: ofr_1, leg_id: leg_agent-1, waited_ms: 5000ms}
     "#]].assert_eq(&(text + &more + &rest));

@@ -5,6 +5,7 @@ mod carriers;
 mod foreign;
 mod home_node;
 mod ipv6;
+mod outbound_policy;
 mod pools;
 mod refused;
 mod registration;

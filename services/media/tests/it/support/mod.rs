@@ -347,9 +347,12 @@ pub async fn until(what: &str, mut holds: impl FnMut() -> bool) {
 
 /// The lines of the metric that counts refused SIP messages, as `reason count`.
 pub fn refused(node: &Node) -> Vec<String> {
+    by_reason(node, "trunkline_media_sip_messages_refused_total")
+}
+
+pub fn by_reason(node: &Node, metric: &str) -> Vec<String> {
     let text = node.telemetry.metrics().render();
-    let lines =
-        text.lines().filter_map(|line| line.strip_prefix("trunkline_media_sip_messages_refused_total{"));
+    let lines = text.lines().filter_map(|line| line.strip_prefix(metric)?.strip_prefix('{'));
     let counted = lines.filter(|line| !line.ends_with(" 0"));
     counted.map(|line| line.replace("reason=", "").replace(['"', '}'], "")).collect()
 }

@@ -106,6 +106,10 @@ impl Side {
 
 /// A cluster whose agents may call German numbers through a carrier.
 async fn cluster(dir: &TempDir) -> (Cluster, Side) {
+    cluster_of(dir, &std::fs::read_to_string(DOCUMENT).unwrap()).await
+}
+
+async fn cluster_of(dir: &TempDir, document: &str) -> (Cluster, Side) {
     let mut carrier = Side::new("carrier").await;
     let operator = format!(
         "operator:\n  trunks: [{{ id: trk_carrier, address: '{}', number_plan: {{ country: 49, national_prefix: '0' }} }}]\n  \
@@ -113,10 +117,7 @@ async fn cluster(dir: &TempDir) -> (Cluster, Side) {
         carrier.ua.address
     );
     let cluster = Cluster::with_operator(&dir.path().join("data"), &[]);
-    cluster.apply_text(
-        dir.path(),
-        &std::fs::read_to_string(DOCUMENT).unwrap().replace("operator:\n", &operator),
-    );
+    cluster.apply_text(dir.path(), &document.replace("operator:\n", &operator));
     until("the rules at the media node", || {
         let listed = cluster.get("/v1/agents/agt_1/callQueues")?;
         hold(listed["queueIds"] == json!(["que_alpha", "que_alpha-long", "que_beta"]), listed)
@@ -141,7 +142,7 @@ async fn an_agents_calls_to_customers_are_billed_and_stay_out_of_the_service_lev
     phone.dials(FOR_ALPHA).await;
     assert_eq!(phone.status().await, 403, "the agent is not ready");
     assert!(place(json!({"toNumber": CUSTOMER})).unwrap_err().contains("several companies"));
-    assert!(place(json!({"toNumber": FORBIDDEN, "queueId": "que_alpha"})).unwrap_err().contains("no rule"));
+    assert!(place(json!({"toNumber": FORBIDDEN, "queueId": "que_alpha"})).unwrap_err().contains("forbids"));
     let promised =
         cluster.post("/v1/agents/agt_1/callbacks", &json!({"number": FORBIDDEN, "queueId": "que_alpha"}));
     assert!(promised.unwrap_err().contains("forbids"));
@@ -297,4 +298,47 @@ async fn colleagues_call_each_other_and_no_company_gets_a_contact() {
     assert!(place().unwrap_err().contains("agt_2 is on a call"));
     carrier.talks_and_hangs_up(&called, &mut two).await;
     cluster.stop();
+}
+
+#[tokio::test]
+async fn an_agent_and_a_number_at_their_daily_limits_get_no_call_and_raise_alerts() {
+    let dir = TempDir::new().unwrap();
+    // It is about noon there, so the day does not end during the test.
+    let hour = jiff::Timestamp::now().as_second() / 3_600 % 24;
+    let limited = format!(
+        "time_zone: Etc/GMT{:+}\n  call_limits: {{ calls_per_agent: 2, calls_per_number: 1 }}",
+        hour - 12
+    );
+    let document =
+        std::fs::read_to_string(DOCUMENT).unwrap().replacen("time_zone: Europe/Berlin", &limited, 1);
+    let (cluster, carrier) = cluster_of(&dir, &document).await;
+    let mut phone = Side::registered(&cluster, "2001").await;
+    sign_in(&cluster, "agt_1");
+    go_ready(&cluster, "agt_1");
+    let place = |number: &str| {
+        cluster.post("/v1/agents/agt_1:call", &json!({"toNumber": number, "queueId": "que_alpha"}))
+    };
+    phone.finds_busy(FOR_ALPHA, &carrier).await;
+    comes_to(&cluster, "ready");
+    assert!(place(CUSTOMER).unwrap_err().contains("calls_per_number"));
+    phone.finds_busy("400*017139200002", &carrier).await;
+    comes_to(&cluster, "ready");
+    assert!(place("+4917139200003").unwrap_err().contains("calls_per_agent"));
+    phone.dials("400*017139200003").await;
+    assert_eq!(phone.status().await, 403);
+
+    let alerts = |query: &str| -> Result<Vec<String>, String> {
+        let answer = cluster.get(&format!("/v1/floor/alerts{query}"))?;
+        let open = list(&answer, "alerts").iter().filter(|it| text(it, "acknowledgedUntilMs") == "0");
+        let of_limits =
+            open.filter(|it| text(it, "kind").ends_with("CALL_LIMIT")).map(|it| &it["subjects"][0]);
+        Ok(of_limits.map(|it| format!("{}{}", text(it, "queueId"), text(it, "agentId"))).collect())
+    };
+    until("both alerts", || alerts("").and_then(|it| hold(it == ["que_alpha", "agt_1"], &it)));
+    assert_eq!(alerts("?companyId=cmp_beta").unwrap(), ["agt_1"]);
+    let acknowledgement =
+        json!({"kind": "ALERT_KIND_AGENT_CALL_LIMIT", "agentIds": ["agt_1"], "author": "test"});
+    cluster.post("/v1/floor/alerts:acknowledge", &acknowledgement).unwrap();
+    until("one open alert", || alerts("").and_then(|it| hold(it == ["que_alpha"], &it)));
+    cluster.stop_and_verify();
 }

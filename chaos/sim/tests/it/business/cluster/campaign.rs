@@ -491,16 +491,16 @@ impl Cluster {
             return false;
         };
         match output {
-            Output::Dial { to: Endpoint::Number { number, .. }, .. } if self.signals.is_some() => {
-                let was_last = campaign.uncalled.remove(number) && campaign.uncalled.is_empty();
+            Output::Dial { to: Endpoint::Number { request: dialled, .. }, .. } if self.signals.is_some() => {
+                let was_last = campaign.uncalled.remove(&dialled.number) && campaign.uncalled.is_empty();
                 if was_last {
                     campaign.pauses_at = now + Millis(10_000);
                 }
             }
-            Output::Dial { leg_id, to: Endpoint::Number { number, .. }, .. }
-                if [LEAD_PREFIX, "+1"].iter().any(|it| number.reveal().starts_with(it)) =>
+            Output::Dial { leg_id, to: Endpoint::Number { request: dialled, .. }, .. }
+                if [LEAD_PREFIX, "+1"].iter().any(|it| dialled.number.reveal().starts_with(it)) =>
             {
-                self.call_phone(contact_id, leg_id.clone(), number);
+                self.call_phone(contact_id, leg_id.clone(), &dialled.number);
                 return true;
             }
             Output::RequestAccept { offer_id, agent_id, token }

@@ -197,8 +197,8 @@ impl Play<'_> {
     pub(super) fn hear(&mut self, contact_id: &ContactId, output: Output) {
         let customer = match (self.customer_of(contact_id), &output) {
             (Some(customer), _) => customer,
-            (None, Output::Dial { to: Endpoint::Number { number, .. }, .. }) => {
-                self.lead_of(contact_id, number)
+            (None, Output::Dial { to: Endpoint::Number { request: dialled, .. }, .. }) => {
+                self.lead_of(contact_id, &dialled.number)
             }
             (None, _) => return,
         };

@@ -31,7 +31,7 @@ impl Check<'_> {
 
     fn interpreter_line(&mut self, at: &str, line: &InterpreterLine) {
         self.name(at, &line.name);
-        self.trunk(at, line.trunk_id.as_ref());
+        self.external_number(at, &line.number, line.trunk_id.as_ref());
         let placeholders = InterpreterLine::SECRETS.into_iter().chain(["language"]);
         match line.dial_string(placeholders.map(|it| (it, ""))) {
             None => self.problem(

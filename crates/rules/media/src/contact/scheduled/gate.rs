@@ -20,7 +20,7 @@ pub struct GatedCall {
 impl Contact {
     /// Whether the caller has asked for a callback in a queue or a flow. `CallbackPromised` is the proof, and the call waits for
     /// no other service.
-    pub fn caller_requested_callback(&self) -> bool {
+    fn caller_requested_callback(&self) -> bool {
         self.promised().is_some_and(|it| it.placed_by.is_none() && it.promise.due_at.is_none())
     }
 

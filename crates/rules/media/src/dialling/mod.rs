@@ -1,8 +1,15 @@
 //! Whether an agent may call a colleague or a customer, and for which queue. The queue's company pays for the call, so it is never
 //! guessed.
 
+mod lines;
+mod policy;
+
+pub use self::lines::{LineCounts, TrunkLines};
+pub use self::policy::{
+    CallKind, DailyCounts, DialContext, DialDenial, DialPermit, DialPolicy, DialRequest, LimitSubject,
+};
 use crate::input::Target;
-use trunkline_directory_rules::Directory;
+use trunkline_directory_rules::{Directory, NumberSource};
 use trunkline_model::facts::{Agent, Queue};
 use trunkline_model::vocabulary::{
     AgentId, CallbackTerms, CalledFirst, CallingHours, Channel, Millis, OfferId, Owner, PhoneNumber, QueueId,
@@ -49,8 +56,8 @@ impl Availability {
 /// Why an agent cannot place a call.
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
 pub enum DialRefusal {
-    #[error("no rule of operator.agents_may_call allows this number")]
-    NotAllowed,
+    #[error(transparent)]
+    Denied(#[from] DialDenial),
     #[error("the agent serves no such queue for calls")]
     NoQueue,
     #[error("the agent works for several companies: name the queue to call for")]
@@ -70,7 +77,8 @@ impl DialRefusal {
         match self {
             Self::SeveralCompanies => 485,
             Self::NoQueue => 404,
-            Self::NotAllowed | Self::NotReady | Self::OwnNumber => 403,
+            Self::Denied(why) => why.sip_status(),
+            Self::NotReady | Self::OwnNumber => 403,
             Self::NoPhone(_) => 480,
             Self::Busy(_) => 486,
         }
@@ -145,9 +153,7 @@ pub fn queue_to_call_for<'a>(
     named: &CallFor,
     at: Timestamp,
 ) -> Result<&'a Queue, DialRefusal> {
-    if !directory.may_call(number, at) {
-        return Err(DialRefusal::NotAllowed);
-    }
+    directory.check_number(number, NumberSource::Agent, at).map_err(DialDenial::from)?;
     let fits = |queue: &&Queue| match named {
         CallFor::Queue(queue_id) => queue.queue_id == *queue_id,
         CallFor::Number(digits) => directory
@@ -182,6 +188,7 @@ pub fn placed_terms(agent_id: AgentId, now: Timestamp) -> (CallbackTerms, Owner)
 #[cfg(test)]
 mod tests {
     use super::*;
+    use trunkline_directory_rules::NumberRefusal;
     use trunkline_model::facts::{CallRule, DirectoryFact, Flow, Operator};
     use trunkline_model::kernel::Decider;
     use trunkline_model::samples::{self, id};
@@ -232,6 +239,7 @@ mod tests {
     fn an_agent_calls_allowed_numbers_for_a_company_that_is_beyond_doubt() {
         let directory = directory();
         let by_number = |digits: &str| CallFor::Number(digits.to_owned());
+        let denied = |why| Err(DialRefusal::Denied(DialDenial::Number(why)));
         for (agent, number, named, queue) in [
             ("agt_ben", "+49307770", CallFor::Unnamed, Ok("que_boreal")),
             ("agt_anna", "+49307770", CallFor::Unnamed, Err(DialRefusal::SeveralCompanies)),
@@ -241,8 +249,8 @@ mod tests {
             ("agt_ben", "+49307770", by_number("100"), Err(DialRefusal::NoQueue)),
             ("agt_ben", "+49307770", CallFor::Queue(id("que_aurora")), Err(DialRefusal::NoQueue)),
             ("agt_zoe", "+49307770", CallFor::Unnamed, Err(DialRefusal::NoQueue)),
-            ("agt_ben", "+499007770", CallFor::Unnamed, Err(DialRefusal::NotAllowed)),
-            ("agt_ben", "+12125550100", CallFor::Unnamed, Err(DialRefusal::NotAllowed)),
+            ("agt_ben", "+499007770", CallFor::Unnamed, denied(NumberRefusal::Barred)),
+            ("agt_ben", "+12125550100", CallFor::Unnamed, denied(NumberRefusal::NoRule)),
         ] {
             let found =
                 queue_to_call_for(&directory, &id(agent), &samples::phone(number), &named, Timestamp(1));
