@@ -9,6 +9,7 @@ use http::Request;
 use serde::Deserialize as _;
 use serde_json::{Value, json};
 use sha2::{Digest as _, Sha256};
+use trunkline_channels_rules::SendPermit;
 use trunkline_https::retry_after;
 
 use crate::dialer::{DOWNLOAD_TIMEOUT, FILE_BYTES_MAX, REQUEST_TIMEOUT, RESPONSE_BYTES_MAX, UPLOAD_TIMEOUT};
@@ -295,10 +296,11 @@ impl WhatsAppNumber {
     /// Sends a message. Each of its statuses names `callback_id`, so a status also settles a send that got no answer.
     pub async fn send(
         &self,
-        to: &str,
+        permit: &SendPermit,
         content: WhatsAppContent<'_>,
         callback_id: &str,
     ) -> Result<(), ProviderError> {
+        let to = permit.recipient();
         let (kind, value) = match content {
             WhatsAppContent::Text(text) => ("text", json!({"body": text})),
             WhatsAppContent::Template { name, language, values } => {

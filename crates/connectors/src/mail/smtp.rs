@@ -9,6 +9,7 @@ use lettre::transport::smtp::client::{AsyncSmtpConnection, Certificate, TlsParam
 use lettre::transport::smtp::commands::{Data, Mail, Rcpt};
 use lettre::transport::smtp::extension::{ClientId, Extension, MailBodyParameter, MailParameter};
 use tokio::time::timeout;
+use trunkline_channels_rules::SendPermit;
 
 use super::refusal::{enhanced_code, is_account_fault};
 use super::{ComposedMail, MailLogin};
@@ -38,7 +39,12 @@ impl SmtpClient {
     /// # Errors
     /// A 5xx reply to the message or to the customer's address is final, unless it is about the account. After any other failure,
     /// even a lost reply to DATA, the caller sends the same message again: receivers drop a second copy by its Message-ID.
-    pub async fn send(&self, login: &MailLogin, mail: &ComposedMail) -> Result<usize, ProviderError> {
+    pub async fn send(
+        &self,
+        _: &SendPermit,
+        login: &MailLogin,
+        mail: &ComposedMail,
+    ) -> Result<usize, ProviderError> {
         let late = |_| ProviderError::unavailable(format!("{} did not answer in time", self.server.host));
         let mut connection = timeout(REQUEST_TIMEOUT, Box::pin(self.sign_in(login, hello_name(mail))))
             .await

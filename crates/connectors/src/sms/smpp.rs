@@ -7,6 +7,7 @@ use bytes::BytesMut;
 use tokio::io::{AsyncReadExt as _, AsyncWriteExt as _};
 use tokio::sync::{mpsc, oneshot};
 use tokio::time::{Instant, timeout};
+use trunkline_channels_rules::SendPermit;
 
 use super::alphabet::{self, DefaultAlphabet};
 use super::pdu::{self, Pdu, canonical_id};
@@ -81,7 +82,7 @@ pub struct SmppSender(mpsc::Sender<Submission>);
 
 impl SmppSender {
     /// Submits one SMS and returns the id that its receipt will name.
-    pub async fn submit(&self, segment: SmsSegment) -> SubmitResult {
+    pub async fn submit(&self, _: &SendPermit, segment: SmsSegment) -> SubmitResult {
         // The link answers each submission that it has written, so a dropped one never left.
         let down = || ProviderError::unavailable("the link to the SMS centre is down");
         let (reply, answer) = oneshot::channel();

@@ -7,6 +7,7 @@ use hmac::{Hmac, KeyInit as _, Mac as _};
 use http::Request;
 use serde_json::Value;
 use sha1::Sha1;
+use trunkline_channels_rules::SendPermit;
 
 use crate::dialer::{DOWNLOAD_TIMEOUT, FILE_BYTES_MAX, REQUEST_TIMEOUT, RESPONSE_BYTES_MAX};
 use crate::{
@@ -45,12 +46,17 @@ impl TwilioAccount<'_> {
         &self,
         dialer: &Dialer,
         from: &str,
-        to: &str,
+        permit: &SendPermit,
         text: &str,
         callback_id: &str,
     ) -> Result<(), ProviderError> {
         let callback = self.callback_url(&format!("message={callback_id}"));
-        let fields = [("From", from), ("To", to), ("Body", text), ("StatusCallback", callback.as_str())];
+        let fields = [
+            ("From", from),
+            ("To", permit.recipient()),
+            ("Body", text),
+            ("StatusCallback", callback.as_str()),
+        ];
         let form = form_urlencoded::Serializer::new(String::new()).extend_pairs(fields).finish();
         let request = Request::post(format!(
             "{}/2010-04-01/Accounts/{}/Messages.json",

@@ -9,6 +9,7 @@ use hmac::{Hmac, KeyInit as _, Mac as _};
 use http::{Request, Response};
 use serde_json::{Value, json};
 use sha2::Sha256;
+use trunkline_channels_rules::SendPermit;
 
 use self::update::UPDATE_TYPES;
 use crate::dialer::{DOWNLOAD_TIMEOUT, FILE_BYTES_MAX, REQUEST_TIMEOUT, RESPONSE_BYTES_MAX, UPLOAD_TIMEOUT};
@@ -82,20 +83,25 @@ impl TelegramBot {
     }
 
     /// Sends a text as it is, without markup.
-    pub async fn send_text(&self, chat_id: &str, text: &str) -> Result<(), ProviderError> {
+    pub async fn send_text(&self, permit: &SendPermit, text: &str) -> Result<(), ProviderError> {
         let request = |chat_id: &str| {
             (
                 "application/json".to_owned(),
                 json!({"chat_id": chat_id, "text": text}).to_string().into_bytes(),
             )
         };
-        self.send("sendMessage", chat_id, request, REQUEST_TIMEOUT).await
+        self.send("sendMessage", permit.recipient(), request, REQUEST_TIMEOUT).await
     }
 
-    pub async fn send_file(&self, chat_id: &str, name: &str, content: &[u8]) -> Result<(), ProviderError> {
+    pub async fn send_file(
+        &self,
+        permit: &SendPermit,
+        name: &str,
+        content: &[u8],
+    ) -> Result<(), ProviderError> {
         let file = (name, files::media_type(content));
         let request = |chat_id: &str| files::form_data(&[("chat_id", chat_id)], "document", file, content);
-        self.send("sendDocument", chat_id, request, UPLOAD_TIMEOUT).await
+        self.send("sendDocument", permit.recipient(), request, UPLOAD_TIMEOUT).await
     }
 
     /// A group gets a new id when it becomes a supergroup, and Telegram names that in its refusal.

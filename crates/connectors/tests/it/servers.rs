@@ -3,6 +3,7 @@
 use std::time::{Duration, SystemTime};
 
 use tokio::sync::mpsc;
+use trunkline_channels_rules::SendPermit;
 use trunkline_connectors::mail::{Body, ComposedMail, Draft, ImapSession, Mail, MailLogin, SmtpClient};
 use trunkline_connectors::sms::{DefaultAlphabet, SmppAccount, SmppEvent, SmppLink, segments};
 use trunkline_connectors::{DeliveryState, Dialer, FailureKind};
@@ -98,7 +99,8 @@ async fn a_submission_tells_a_deferral_from_a_refusal_and_from_a_wrong_password(
     let client =
         SmtpClient::new(&dialer(Some(&certificate)), &format!("smtp://localhost:{}", mailpit.port)).unwrap();
     let failure = async |secret: &str, to: &str| {
-        let error = client.send(&login(secret, false), &reply(to)).await.unwrap_err();
+        let error =
+            client.send(&SendPermit::sample(to), &login(secret, false), &reply(to)).await.unwrap_err();
         assert!(!error.to_string().contains(to));
         (error.kind, error.code)
     };
@@ -113,7 +115,10 @@ async fn a_submission_tells_a_deferral_from_a_refusal_and_from_a_wrong_password(
     mailpit.defer(true);
     assert_eq!(failure(PASSWORD, "ann@example.com").await, (FailureKind::Transient, "smtp_451".to_owned()));
     mailpit.defer(false);
-    client.send(&login(PASSWORD, false), &reply("ann@example.com")).await.unwrap();
+    client
+        .send(&SendPermit::sample("ann@example.com"), &login(PASSWORD, false), &reply("ann@example.com"))
+        .await
+        .unwrap();
     let texts: Vec<String> = mailpit.messages().iter().map(|it| Mail::parse(it, "").text).collect();
     assert_eq!(texts, ["first\n.\nlast"]);
 }
@@ -134,7 +139,7 @@ async fn an_smpp_link_submits_parts_matches_receipts_and_says_what_became_of_eac
     for (number, segment) in
         segments("Aurora", "+4915100", &"я".repeat(71), DefaultAlphabet::Gsm, 9).into_iter().enumerate()
     {
-        ids.push(sender.submit(segment).await.unwrap());
+        ids.push(sender.submit(&SendPermit::sample("+4915100"), segment).await.unwrap());
         let submit = centre.next("submit");
         assert_eq!(submit["header"], serde_json::json!([0, 3, 9, 2, number + 1]));
         assert_eq!((submit["from"].as_str(), submit["to"].as_str()), (Some("Aurora"), Some("4915100")));
@@ -149,11 +154,15 @@ async fn an_smpp_link_submits_parts_matches_receipts_and_says_what_became_of_eac
     centre.answer(&[Some(0x58), Some(0x0b), None]);
     for kind in [FailureKind::Transient, FailureKind::Rejected, FailureKind::Unconfirmed] {
         let segment = segments("Aurora", "+4915100", "5 € @ Ä", DefaultAlphabet::Gsm, 0).remove(0);
-        assert_eq!(sender.submit(segment).await.unwrap_err().kind, kind);
+        assert_eq!(sender.submit(&SendPermit::sample("+4915100"), segment).await.unwrap_err().kind, kind);
         assert_eq!(centre.next("submit")["text"], "5 € @ Ä");
     }
     running.await.unwrap();
-    let unsent =
-        sender.submit(segments("Aurora", "+4915100", "late", DefaultAlphabet::Gsm, 0).remove(0)).await;
+    let unsent = sender
+        .submit(
+            &SendPermit::sample("+4915100"),
+            segments("Aurora", "+4915100", "late", DefaultAlphabet::Gsm, 0).remove(0),
+        )
+        .await;
     assert_eq!(unsent.unwrap_err().kind, FailureKind::Transient);
 }

@@ -4,6 +4,7 @@ use std::time::SystemTime;
 
 use tokio::io::{AsyncBufReadExt as _, AsyncWriteExt as _, BufReader};
 use tokio::net::TcpListener;
+use trunkline_channels_rules::SendPermit;
 use trunkline_connectors::Dialer;
 use trunkline_connectors::mail::{Body, Draft, MailLogin, SmtpClient};
 
@@ -49,7 +50,8 @@ async fn submit(refusals: &[(&str, &str)]) -> String {
     };
     let (login, mail) =
         (MailLogin { user: String::new(), secret: String::new(), oauth: false }, draft.compose().unwrap());
-    let (result, delivered) = tokio::join!(client.send(&login, &mail), serve(listener, refusals));
+    let permit = SendPermit::sample("ann@example.com");
+    let (result, delivered) = tokio::join!(client.send(&permit, &login, &mail), serve(listener, refusals));
     match result {
         Ok(refused_count) => format!("{refused_count} refused; {delivered}"),
         Err(error) => {

@@ -34,6 +34,14 @@ pub fn email(typed: &str) -> Option<String> {
     valid.then(|| typed.to_lowercase())
 }
 
+/// The number that an SMS to an address may reach. An SMS centre may name it with `00`, or without any prefix.
+pub fn sms_number(address: &str) -> Option<PhoneNumber> {
+    // Up to ten digits are more likely a short code or a national number: one in Dallas begins as a Swedish one does.
+    let digits = address.strip_prefix("00").or(Some(address).filter(|it| it.len() > 10));
+    let plain = || PhoneNumber::parse(&format!("+{}", digits?)).ok().filter(|it| it.check().is_ok());
+    PhoneNumber::parse(address).ok().or_else(plain)
+}
+
 /// The address by which a sender is known, as `ada@example.com`, `+4930123` or `telegram:42`.
 pub fn of_sender(kind: InboxKind, address: &str) -> String {
     universal(address).unwrap_or_else(|| format!("{}:{}", kind.as_str(), address.trim()))

@@ -74,4 +74,4 @@ pub use records::{
 pub use recovery::OptOut;
 pub use rejection::Rejection;
 pub use rows::{Order, Rows, RowsMut};
-pub use sending::{NO_ANSWER_REASON, SendCheck, SendProgress, SendVerdict};
+pub use sending::{GatedNotice, NO_ANSWER_REASON, SendCheck, SendPermit, SendProgress, SendVerdict};

@@ -1,5 +1,6 @@
 //! Whether an outgoing message may be handed to its provider now, and what follows a failed request.
 
+use trunkline_model::facts::campaigns::PERMIT_MS;
 use trunkline_model::facts::{DeliveryStatus, EXPIRED_REASON, OPTED_OUT_REASON, REVOKED_REASON};
 use trunkline_model::vocabulary::Timestamp;
 
@@ -39,9 +40,49 @@ impl SendProgress {
     }
 }
 
+/// The right to hand a message to its provider. Only a [`SendCheck`] leads to one, and every connector needs one to send.
+#[derive(Debug, PartialEq, Eq)]
+pub struct SendPermit {
+    recipient: String,
+    expires_at: Option<Timestamp>,
+}
+
+impl SendPermit {
+    /// The customer's address at the provider.
+    pub fn recipient(&self) -> &str {
+        &self.recipient
+    }
+
+    pub fn is_valid(&self, now: Timestamp) -> bool {
+        self.expires_at.is_none_or(|at| now <= at)
+    }
+
+    #[cfg(feature = "samples")]
+    #[deprecated = "only for the tests of connectors: a build of all tests gives this feature to the service too"]
+    pub fn sample(recipient: &str) -> Self {
+        Self { recipient: recipient.to_owned(), expires_at: None }
+    }
+}
+
+/// A notice that lacks only the yes of the dialler's gate.
+#[derive(Debug, PartialEq, Eq)]
+pub struct GatedNotice {
+    recipient: String,
+}
+
+impl GatedNotice {
+    /// The gate has said yes to a question of this time. The answer may have waited to be read.
+    pub fn approved(&self, asked_at: Timestamp) -> SendPermit {
+        SendPermit { recipient: self.recipient.clone(), expires_at: Some(asked_at + PERMIT_MS) }
+    }
+}
+
 /// What is known of a message just before it is tried.
 #[derive(Debug, Clone, Copy)]
-pub struct SendCheck {
+pub struct SendCheck<'a> {
+    pub recipient: &'a str,
+    /// Whether it is an SMS to a premium-rate or satellite number that no rule names.
+    pub premium: bool,
     pub status: DeliveryStatus,
     pub window: SendWindow,
     /// Whether a message that is marked as being sent cannot arrive twice: this process has marked it, or the receiver drops a copy.
@@ -53,12 +94,12 @@ pub struct SendCheck {
     pub provider_drops: bool,
 }
 
-#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+#[derive(Debug, PartialEq, Eq)]
 pub enum SendVerdict {
-    /// It answers a customer's message.
-    Send,
+    /// It answers a customer's message, or is a receipt or a survey.
+    Send(SendPermit),
     /// It is a campaign's notice, and leaves only with a yes of the dialler's gate.
-    AskGate,
+    AskGate(GatedNotice),
     Wait,
     /// It gets this status and reason, and is not tried.
     End(DeliveryStatus, &'static str),
@@ -66,7 +107,7 @@ pub enum SendVerdict {
     Settled,
 }
 
-impl SendCheck {
+impl SendCheck<'_> {
     pub fn verdict(self, now: Timestamp) -> SendVerdict {
         let failed = |reason| SendVerdict::End(DeliveryStatus::Failed, reason);
         if self.status > DeliveryStatus::Sending {
@@ -75,6 +116,8 @@ impl SendCheck {
             SendVerdict::End(DeliveryStatus::Unconfirmed, NO_ANSWER_REASON)
         } else if self.opted_out {
             failed(OPTED_OUT_REASON)
+        } else if self.premium {
+            failed("number_not_allowed")
         } else if self.closes_at.is_some_and(|at| now >= at) {
             failed("window_closed")
         } else if now >= self.window.expires_at(true) {
@@ -82,9 +125,9 @@ impl SendCheck {
         } else if self.provider_drops && self.window.waits_during_fault(now) {
             SendVerdict::Wait
         } else if self.window.notice {
-            SendVerdict::AskGate
+            SendVerdict::AskGate(GatedNotice { recipient: self.recipient.to_owned() })
         } else {
-            SendVerdict::Send
+            SendVerdict::Send(SendPermit { recipient: self.recipient.to_owned(), expires_at: None })
         }
     }
 }
@@ -100,6 +143,8 @@ mod tests {
     fn a_reply_leaves_unless_it_is_barred_and_a_notice_only_through_the_gate() {
         let window = SendWindow { queued_at: Timestamp(0), reply: true, notice: false, not_before: None };
         let reply = SendCheck {
+            recipient: "+4917139200001",
+            premium: false,
             status: Queued,
             window,
             repeatable: false,
@@ -108,19 +153,23 @@ mod tests {
             provider_drops: false,
         };
         let notice = SendCheck { window: SendWindow { reply: false, notice: true, ..window }, ..reply };
+        let send = || Send(SendPermit { recipient: reply.recipient.to_owned(), expires_at: None });
+        let ask_gate = || AskGate(GatedNotice { recipient: reply.recipient.to_owned() });
         let hours = |count: i64| Timestamp(count * 3_600_000);
         for (check, hour, expected) in [
-            (reply, 71, Send),
+            (reply, 71, send()),
             (reply, 72, End(Failed, "expired")),
-            (SendCheck { provider_drops: true, ..reply }, 0, Send),
+            (SendCheck { provider_drops: true, ..reply }, 0, send()),
             (SendCheck { opted_out: true, ..reply }, 0, End(Failed, "opted_out")),
             (SendCheck { closes_at: Some(hours(24)), ..reply }, 24, End(Failed, "window_closed")),
             (SendCheck { status: Sent, opted_out: true, ..reply }, 0, Settled),
-            (notice, 23, AskGate),
+            (SendCheck { premium: true, ..reply }, 0, End(Failed, "number_not_allowed")),
+            (SendCheck { premium: true, ..notice }, 0, End(Failed, "number_not_allowed")),
+            (notice, 23, ask_gate()),
             (notice, 24, End(Failed, "expired")),
             (SendCheck { provider_drops: true, ..notice }, 0, Wait),
             (SendCheck { status: Sending, ..notice }, 0, End(Unconfirmed, "no_answer")),
-            (SendCheck { status: Sending, repeatable: true, ..notice }, 0, AskGate),
+            (SendCheck { status: Sending, repeatable: true, ..notice }, 0, ask_gate()),
         ] {
             assert_eq!(check.verdict(hours(hour)), expected, "{check:?} after {hour} h");
         }

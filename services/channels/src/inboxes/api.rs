@@ -6,6 +6,7 @@ use std::time::Duration;
 use futures::StreamExt as _;
 use futures::stream::FuturesUnordered;
 use serde_json::{Value, json};
+use trunkline_channels_rules::SendPermit;
 use trunkline_connectors::ProviderError;
 use trunkline_model::vocabulary::ThreadId;
 use trunkline_webhooks::{Outcome, Secrets};
@@ -34,7 +35,12 @@ impl Transport for ReplyEndpoint<'_> {
     const PARALLEL_COUNT: usize = 16;
     const IDEMPOTENT: bool = true;
 
-    async fn send(&self, reply: &OutgoingMessage, _: usize) -> Result<Accepted, ProviderError> {
+    async fn send(
+        &self,
+        _: &SendPermit,
+        reply: &OutgoingMessage,
+        _: usize,
+    ) -> Result<Accepted, ProviderError> {
         post(self.task, self.url, "webhook_secret", "message.queued", reply)
             .await
             .map(|()| Accepted::default())

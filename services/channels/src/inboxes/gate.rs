@@ -2,11 +2,10 @@
 
 use std::time::Duration;
 
+use trunkline_channels_rules::{GatedNotice, SendPermit};
 use trunkline_connectors::{FailureKind, ProviderError};
 use trunkline_dialler_api::v1::CheckPermitRequest;
 use trunkline_dialler_api::v1::gate_service_client::GateServiceClient;
-use trunkline_model::facts::campaigns::PERMIT_MS;
-use trunkline_model::vocabulary::Timestamp;
 
 use super::task::{InboxTask, not_stored};
 use crate::outbox::OutgoingMessage;
@@ -14,13 +13,13 @@ use crate::outbox::OutgoingMessage;
 /// Short, because the question takes a turn that a reply could have.
 const ASK_TIME_MAX: Duration = Duration::from_secs(2);
 
-/// Until when the notice may leave; `None` when its permit is revoked. An error means that it waits.
+/// `None` when the dialler has revoked its permit. An error means that the notice waits.
 pub(super) async fn check(
     task: &InboxTask,
     notice: &OutgoingMessage,
-) -> Result<Option<Timestamp>, ProviderError> {
-    // From the question on, because the answer may have waited to be read.
-    let (port, expires_at) = (&task.port, task.now() + PERMIT_MS);
+    gated: &GatedNotice,
+) -> Result<Option<SendPermit>, ProviderError> {
+    let (port, asked_at) = (&task.port, task.now());
     let mut request =
         CheckPermitRequest { company_id: task.inbox.company_id.to_string(), ..Default::default() };
     match port.read(|index| index.notice_attempt(&notice.thread_id, notice.number)).map_err(not_stored)? {
@@ -32,7 +31,7 @@ pub(super) async fn check(
         .await
         .map(|it| it.refusal)
     {
-        Ok(None) => Ok(Some(expires_at)),
+        Ok(None) => Ok(Some(gated.approved(asked_at))),
         Ok(Some(refusal)) if refusal.retry_at_ms == 0 => Ok(None),
         Ok(Some(refusal)) => Err(held("not_permitted", &refusal.text)),
         Err(status) => {

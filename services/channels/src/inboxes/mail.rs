@@ -4,7 +4,7 @@ use std::time::{Duration, SystemTime};
 
 use tokio::sync::OnceCell;
 use trunkline_channels_api::v1::MailFields;
-use trunkline_channels_rules::{Rejection, ThreadRecord};
+use trunkline_channels_rules::{Rejection, SendPermit, ThreadRecord};
 use trunkline_connectors::ProviderError;
 use trunkline_connectors::mail::{
     Body, ComposedMail, Draft, SmtpClient, plus_address, reply_subject, with_case_number,
@@ -45,7 +45,12 @@ impl Transport for Submission<'_> {
     const PARALLEL_COUNT: usize = 2;
     const IDEMPOTENT: bool = true;
 
-    async fn send(&self, reply: &OutgoingMessage, _: usize) -> Result<Accepted, ProviderError> {
+    async fn send(
+        &self,
+        permit: &SendPermit,
+        reply: &OutgoingMessage,
+        _: usize,
+    ) -> Result<Accepted, ProviderError> {
         let mail = match Box::pin(self.compose(reply)).await {
             Ok(composed) => composed?,
             Err(PortError::Rejected(_)) => return Err(ProviderError::rejected("content_gone")),
@@ -55,7 +60,7 @@ impl Transport for Submission<'_> {
             .client
             .get_or_try_init(|| async { SmtpClient::new(&self.task.dialer, &self.mailbox.smtp_url) })
             .await?;
-        let sent = client.send(&self.credentials.login().await?, &mail).await;
+        let sent = client.send(permit, &self.credentials.login().await?, &mail).await;
         if let Err(error) = &sent {
             self.credentials.note(error).await;
         }

@@ -7,10 +7,12 @@ use std::time::Duration;
 use futures::StreamExt as _;
 use futures::stream::FuturesUnordered;
 use tokio::time::Instant;
-use trunkline_channels_rules::{DEFERRAL_MAX, NO_ANSWER_REASON, SendCheck, SendProgress, SendVerdict};
+use trunkline_channels_rules::{
+    DEFERRAL_MAX, NO_ANSWER_REASON, SendCheck, SendPermit, SendProgress, SendVerdict, address,
+};
 use trunkline_connectors::{FailureKind, ProviderError};
 use trunkline_model::facts::{DeliveryStatus, EXPIRED_REASON, InboxKind};
-use trunkline_model::vocabulary::{Millis, ThreadId, Timestamp};
+use trunkline_model::vocabulary::{Millis, ThreadId};
 use trunkline_runtime::retry::Backoff;
 
 use super::gate;
@@ -45,7 +47,12 @@ pub(super) trait Transport: Sync {
     }
 
     /// Makes one request.
-    async fn send(&self, reply: &OutgoingMessage, step: usize) -> Result<Accepted, ProviderError>;
+    async fn send(
+        &self,
+        permit: &SendPermit,
+        reply: &OutgoingMessage,
+        step: usize,
+    ) -> Result<Accepted, ProviderError>;
 }
 
 /// A request that the provider has accepted.
@@ -177,9 +184,9 @@ async fn send<T: Transport>(
         Err(error) => return Err(not_stored(error)),
     };
     progress.in_doubt |= reply.reason == NO_ANSWER_REASON;
-    let mut permitted_until = match Box::pin(check(task, &reply, progress.begun || T::IDEMPOTENT)).await? {
-        SendVerdict::Send => Timestamp(i64::MAX),
-        SendVerdict::AskGate => Timestamp(0),
+    let (mut held, notice) = match Box::pin(check(task, &reply, progress.begun || T::IDEMPOTENT)).await? {
+        SendVerdict::Send(permit) => (Some(permit), None),
+        SendVerdict::AskGate(notice) => (None, Some(notice)),
         SendVerdict::Wait => return Err(gate::held("deferred", "the provider drops messages")),
         SendVerdict::End(status, reason) => return outcome(status, reason),
         SendVerdict::Settled => return Ok(None),
@@ -192,23 +199,25 @@ async fn send<T: Transport>(
     }
     let mut last = Accepted::default();
     while progress.next_step < transport.step_count(&reply) {
-        if task.now() > permitted_until {
-            match Box::pin(gate::check(task, &reply)).await {
-                Ok(Some(until)) => permitted_until = until,
-                Ok(None) => {
-                    let (status, reason) = progress.revoked();
-                    return outcome(status, reason);
-                }
-                Err(held) => return Err(defer(task, &reply, *progress, held).await),
-            }
+        if let Some(notice) =
+            notice.as_ref().filter(|_| held.as_ref().is_none_or(|it| !it.is_valid(task.now())))
+        {
+            held = match Box::pin(gate::check(task, &reply, notice)).await {
+                Ok(permit) => permit,
+                Err(waits) => return Err(defer(task, &reply, *progress, waits).await),
+            };
         }
+        let Some(permit) = &held else {
+            let (status, reason) = progress.revoked();
+            return outcome(status, reason);
+        };
         progress.begun = true;
         if std::mem::take(&mut unmarked) {
             record(task, key, report(DeliveryStatus::Sending, "")).await?;
             // The append may have outlasted the permit.
             continue;
         }
-        match transport.send(&reply, progress.next_step).await {
+        match transport.send(permit, &reply, progress.next_step).await {
             Ok(accepted) => last = accepted,
             Err(error) if error.kind == FailureKind::Rejected => {
                 return outcome(DeliveryStatus::Failed, &error.code);
@@ -237,7 +246,13 @@ async fn check(
 ) -> Result<SendVerdict, ProviderError> {
     let window_ms = task.inbox.capabilities().window_ms;
     let needs_window = window_ms > Millis::ZERO && message.content.template.is_none();
+    let is_premium = |number| {
+        task.port.context().with_directory(|directory, now| directory.is_unnamed_premium(&number, now))
+    };
     let check = SendCheck {
+        recipient: &message.address,
+        premium: task.inbox.kind() == InboxKind::Sms
+            && address::sms_number(&message.address).is_some_and(is_premium),
         status: message.status,
         window: message.window,
         repeatable,

@@ -4,6 +4,7 @@ use std::time::Duration;
 
 use tonic::Status;
 use trunkline_channels_api::v1::ReceiveProviderWebhookRequest;
+use trunkline_channels_rules::SendPermit;
 use trunkline_connectors::sms::twilio::{self, TwilioAccount};
 use trunkline_connectors::{ProviderError, ProviderEvent};
 use trunkline_model::facts::SmsInbox;
@@ -79,11 +80,16 @@ impl Transport for HttpProvider<'_> {
     const PARALLEL_COUNT: usize = 10;
     const IDEMPOTENT: bool = false;
 
-    async fn send(&self, reply: &OutgoingMessage, _: usize) -> Result<Accepted, ProviderError> {
+    async fn send(
+        &self,
+        permit: &SendPermit,
+        reply: &OutgoingMessage,
+        _: usize,
+    ) -> Result<Accepted, ProviderError> {
         let (token, callback_id) = (self.task.secret("password").await?, callback_id(reply, true));
         let (account, from) = (self.account(&token), &self.settings.sender);
         account
-            .send(&self.task.dialer, from, &reply.address, &reply.content.text, &callback_id)
+            .send(&self.task.dialer, from, permit, &reply.content.text, &callback_id)
             .await
             .map(|()| Accepted::default())
     }

@@ -7,7 +7,7 @@ use std::time::Duration;
 use parking_lot::Mutex;
 use tokio::sync::mpsc;
 use tokio::task::JoinSet;
-use trunkline_channels_rules::sms_routing;
+use trunkline_channels_rules::{SendPermit, sms_routing};
 use trunkline_connectors::sms::{
     DefaultAlphabet, SmppAccount, SmppDelivery, SmppEvent, SmppLink, SmppReceipt, SmppSender, SmsAssembly,
     SmsPart, SmsSegment, segments,
@@ -403,11 +403,16 @@ impl Transport for Submission<'_> {
         self.segments(reply).len()
     }
 
-    async fn send(&self, reply: &OutgoingMessage, step: usize) -> Result<Accepted, ProviderError> {
+    async fn send(
+        &self,
+        permit: &SendPermit,
+        reply: &OutgoingMessage,
+        step: usize,
+    ) -> Result<Accepted, ProviderError> {
         let sender = self.bind.sender.lock().clone();
         let sender =
             sender.ok_or_else(|| ProviderError::unavailable("the link to the SMS centre is down"))?;
-        let id = sender.submit(self.segments(reply).swap_remove(step)).await?;
+        let id = sender.submit(permit, self.segments(reply).swap_remove(step)).await?;
         Ok(Accepted { provider_id: Some(id), reason: "" })
     }
 }

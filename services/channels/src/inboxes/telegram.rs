@@ -4,6 +4,7 @@ use std::time::Duration;
 
 use tonic::Status;
 use trunkline_channels_api::v1::ReceiveProviderWebhookRequest;
+use trunkline_channels_rules::SendPermit;
 use trunkline_connectors::telegram::TelegramBot;
 use trunkline_connectors::{ProviderError, ProviderEvent};
 use trunkline_model::facts::TelegramInbox;
@@ -113,11 +114,16 @@ impl Transport for Telegram<'_> {
         steps(reply).len()
     }
 
-    async fn send(&self, reply: &OutgoingMessage, step: usize) -> Result<Accepted, ProviderError> {
+    async fn send(
+        &self,
+        permit: &SendPermit,
+        reply: &OutgoingMessage,
+        step: usize,
+    ) -> Result<Accepted, ProviderError> {
         let bot = self.bot().await?;
         match steps(reply).swap_remove(step) {
-            Step::Text(text) => bot.send_text(&reply.address, text).await?,
-            Step::File(name, content) => bot.send_file(&reply.address, name, content).await?,
+            Step::Text(text) => bot.send_text(permit, text).await?,
+            Step::File(name, content) => bot.send_file(permit, name, content).await?,
         }
         Ok(Accepted::default())
     }

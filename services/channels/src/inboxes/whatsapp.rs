@@ -6,6 +6,7 @@ use std::time::Duration;
 use bytes::Bytes;
 use tonic::Status;
 use trunkline_channels_api::v1::{ReceiveProviderWebhookRequest, ReceiveProviderWebhookResponse};
+use trunkline_channels_rules::SendPermit;
 use trunkline_channels_rules::template::{TemplateComponent, TemplateLayout};
 use trunkline_connectors::whatsapp::{self, TemplateValue, WhatsAppContent, WhatsAppNumber};
 use trunkline_connectors::{ProviderError, ProviderEvent};
@@ -195,7 +196,12 @@ impl Transport for WhatsApp<'_> {
         if reply.content.template.is_some() { 1 } else { steps(reply).len() }
     }
 
-    async fn send(&self, reply: &OutgoingMessage, step: usize) -> Result<Accepted, ProviderError> {
+    async fn send(
+        &self,
+        permit: &SendPermit,
+        reply: &OutgoingMessage,
+        step: usize,
+    ) -> Result<Accepted, ProviderError> {
         let template = reply.content.template.as_ref();
         let layout = match template {
             Some(it) => {
@@ -216,6 +222,6 @@ impl Transport for WhatsApp<'_> {
             },
         };
         let callback_id = callback_id(reply, step + 1 == self.step_count(reply));
-        self.number().await?.send(&reply.address, content, &callback_id).await.map(|()| Accepted::default())
+        self.number().await?.send(permit, content, &callback_id).await.map(|()| Accepted::default())
     }
 }

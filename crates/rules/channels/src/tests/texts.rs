@@ -217,3 +217,12 @@ fn the_number_of_an_sms_has_the_forms_of_its_own_country() {
     }
     assert_eq!(crate::address::forms(Sms, "sms:01713920001"), ["sms:01713920001"]);
 }
+
+#[test]
+fn an_sms_centres_address_is_a_number_with_any_international_prefix() {
+    let read = |it| address::sms_number(it).map(|it| it.reveal().to_owned());
+    for sent in ["+499001234567", "00499001234567", "499001234567"] {
+        assert_eq!(read(sent).as_deref(), Some("+499001234567"), "{sent}");
+    }
+    assert_eq!(["Aurora", "88200", "4693912345"].map(read), [None, None, None]);
+}

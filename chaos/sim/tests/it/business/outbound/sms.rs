@@ -66,6 +66,8 @@ impl Run {
             let (thread, message) =
                 (index.thread(thread_id).unwrap(), index.message(thread_id, number).unwrap());
             let check = SendCheck {
+                recipient: thread.customer_id.as_str(),
+                premium: false,
                 status: message.status.unwrap(),
                 window: index.send_window(thread_id, &message),
                 repeatable: false,
@@ -73,19 +75,20 @@ impl Run {
                 closes_at: None,
                 provider_drops: false,
             };
-            (thread, index.notice_attempt(thread_id, number).unwrap(), check.verdict(it.now))
+            let verdict = check.verdict(it.now);
+            (thread, index.notice_attempt(thread_id, number).unwrap(), verdict)
         });
         match verdict {
             SendVerdict::End(status, reason) => return Some((status, reason)),
             SendVerdict::Wait | SendVerdict::Settled => return None,
-            SendVerdict::AskGate if !self.mistakes.contains(&Mistake::GateSkipped) => {
+            SendVerdict::AskGate(_) if !self.mistakes.contains(&Mistake::GateSkipped) => {
                 if let Err(refusal) =
                     self.cluster.in_dialler(|it| it.check_permit(&thread.company_id, &attempt_id))?
                 {
                     return refusal.retry_at.is_none().then(|| SendProgress::default().revoked());
                 }
             }
-            SendVerdict::AskGate | SendVerdict::Send => {}
+            SendVerdict::AskGate(_) | SendVerdict::Send(_) => {}
         }
         self.note(&thread.customer_id.as_str().replace("cus_", "+"), Traffic::Message);
         // The process may die before it learns the provider's answer.
