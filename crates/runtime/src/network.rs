@@ -24,20 +24,27 @@ impl Network {
     }
 }
 
+/// Whether an address is of a loopback, private or link-local network, or of the shared space that VPNs use (RFC 6598).
+/// This is narrower than not being public: a 6to4 or NAT64 address stands for a host of the internet.
+pub fn is_private(ip: IpAddr) -> bool {
+    match ip.to_canonical() {
+        IpAddr::V4(ip) => {
+            ip.is_private()
+                || ip.is_loopback()
+                || ip.is_link_local()
+                || matches!(ip.octets(), [100, 64..128, ..])
+        }
+        IpAddr::V6(ip) => ip.is_loopback() || ip.is_unique_local() || ip.is_unicast_link_local(),
+    }
+}
+
 /// Whether an address is globally routable, as opposed to local or private.
 pub fn is_public(ip: IpAddr) -> bool {
     match ip.to_canonical() {
         IpAddr::V4(ip) => {
             let [a, b, c, _] = ip.octets();
-            let shared = a == 100 && (64..128).contains(&b);
             let reserved = a == 0 || a >= 240 || (a, b, c) == (192, 0, 0) || (a, b & 0xfe) == (198, 18);
-            !(ip.is_private()
-                || ip.is_loopback()
-                || ip.is_link_local()
-                || ip.is_multicast()
-                || ip.is_documentation()
-                || shared
-                || reserved)
+            !(is_private(ip.into()) || ip.is_multicast() || ip.is_documentation() || reserved)
         }
         // Of the rest, only this range is allocated (IANA, IPv6 global unicast).
         IpAddr::V6(ip) => {
@@ -81,6 +88,19 @@ mod tests {
         ] {
             assert!(!public(text), "{text}");
         }
+    }
+
+    #[test]
+    fn no_address_that_the_internet_can_send_from_is_private() {
+        let private = |text: &str| is_private(text.parse().unwrap());
+        assert_eq!(
+            ["127.0.0.66", "10.1.2.3", "100.64.0.1", "::1", "fd00::1", "::ffff:10.0.0.1"].map(private),
+            [true; 6]
+        );
+        assert_eq!(
+            ["8.8.8.8", "100.128.0.1", "203.0.113.9", "2002:808:808::", "64:ff9b::808:808"].map(private),
+            [false; 5]
+        );
     }
 
     #[test]

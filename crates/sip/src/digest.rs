@@ -1,9 +1,11 @@
 //! Digest authentication of phones (RFC 7616, RFC 8760, RFC 3261 §22), with MD5 or SHA-256 and `qop=auth`.
 //!
+//! A password is checked only with a nonce that was sent to the request's own address, so no guess has a forged source.
 //! A nonce contains its time and a signature, so the server stores nothing for a nonce that is never used. For a used
 //! nonce it keeps the highest count until the nonce expires. The same or a lower count is a replay.
 
 use std::collections::BTreeMap;
+use std::net::IpAddr;
 
 use md5::{Digest as _, Md5};
 use sha2::Sha256;
@@ -26,8 +28,7 @@ pub enum Verdict {
     Granted,
     /// There are no credentials that the server can check.
     Missing,
-    /// The credentials are right, but the nonce is too old, not ours, or was used with this count. The phone has to
-    /// try again (`stale=true`).
+    /// The nonce is too old, not ours, for another address, or was used with this count. The phone has to try again (`stale=true`).
     Stale,
     Wrong,
 }
@@ -129,14 +130,21 @@ impl DigestAuthenticator {
     /// RFC 8760 §2.4 lets a server send one challenge for each hash, and a client takes the first one that it knows. Some
     /// phones refuse all when they do not know one of them. So a phone is asked for an MD5 hash, which every phone knows
     /// but those that refuse it. One that comes again without an answer is asked for a SHA-256 hash.
-    pub fn challenge(&mut self, now: Timestamp, salt: u64, phone: &str, stale: Option<Algorithm>) -> String {
+    pub fn challenge(
+        &mut self,
+        now: Timestamp,
+        salt: u64,
+        source: IpAddr,
+        phone: &str,
+        stale: Option<Algorithm>,
+    ) -> String {
         self.challenged.retain(|_, at| now.since(*at) <= NONCE_AGE_MAX);
         let unanswered = self.challenged.remove(phone).is_some();
         let algorithm = stale.unwrap_or(if unanswered { Algorithm::Sha256 } else { Algorithm::Md5 });
         if stale.is_none() && !unanswered && self.challenged.len() < CHALLENGED_COUNT_MAX {
             self.challenged.insert(phone.to_owned(), now);
         }
-        let (nonce, name) = (self.nonce(now, salt), algorithm.name());
+        let (nonce, name) = (self.nonce(now, salt, source), algorithm.name());
         let stale = if stale.is_some() { ", stale=true" } else { "" };
         format!(r#"Digest realm="{REALM}", nonce="{nonce}", algorithm={name}, qop="auth"{stale}"#)
     }
@@ -150,6 +158,7 @@ impl DigestAuthenticator {
     pub fn check(
         &mut self,
         now: Timestamp,
+        source: IpAddr,
         method: &str,
         credentials: &Credentials,
         ha1: Option<&str>,
@@ -158,18 +167,18 @@ impl DigestAuthenticator {
         if qop != "auth" || credentials.realm != REALM {
             return Verdict::Missing;
         }
+        let (Some(made_at), Ok(count)) = (self.made_at(nonce, source), u32::from_str_radix(nc, 16)) else {
+            return Verdict::Stale;
+        };
+        if now.since(made_at) > NONCE_AGE_MAX || made_at > now + Millis(1_000) {
+            return Verdict::Stale;
+        }
         let Some(ha1) = ha1.filter(|ha1| !ha1.is_empty()) else { return Verdict::Wrong };
         let ha2 = algorithm.hex(&format!("{method}:{uri}"));
         let expected =
             algorithm.hex(&format!("{}:{nonce}:{nc}:{cnonce}:{qop}:{ha2}", ha1.to_ascii_lowercase()));
         if !constant_time_eq(expected.as_bytes(), credentials.response.as_bytes()) {
             return Verdict::Wrong;
-        }
-        let (Some(made_at), Ok(count)) = (self.made_at(nonce), u32::from_str_radix(nc, 16)) else {
-            return Verdict::Stale;
-        };
-        if now.since(made_at) > NONCE_AGE_MAX || made_at > now + Millis(1_000) {
-            return Verdict::Stale;
         }
         self.forget(now);
         let full = self.used.len() >= USED_COUNT_MAX;
@@ -187,16 +196,19 @@ impl DigestAuthenticator {
         }
     }
 
-    fn nonce(&self, now: Timestamp, salt: u64) -> String {
+    fn nonce(&self, now: Timestamp, salt: u64, source: IpAddr) -> String {
         let head = format!("{:012x}{salt:016x}", now.0);
-        format!("{head}{}", hex::encode(&hmac(&self.secret, head.as_bytes())[..16]))
+        format!("{head}{}", self.signature(&head, source))
     }
 
-    /// When a nonce was made. `None` when we did not sign it.
-    fn made_at(&self, nonce: &str) -> Option<Timestamp> {
+    fn signature(&self, head: &str, source: IpAddr) -> String {
+        hex::encode(&hmac(&self.secret, format!("{head}{source}").as_bytes())[..16])
+    }
+
+    /// When a nonce was made. `None` when we did not sign it for this address.
+    fn made_at(&self, nonce: &str, source: IpAddr) -> Option<Timestamp> {
         let head = nonce.get(..28)?;
-        let signature = hex::encode(&hmac(&self.secret, head.as_bytes())[..16]);
-        let ours = constant_time_eq(signature.as_bytes(), nonce.get(28..)?.as_bytes());
+        let ours = constant_time_eq(self.signature(head, source).as_bytes(), nonce.get(28..)?.as_bytes());
         ours.then(|| i64::from_str_radix(&head[..12], 16).ok().map(Timestamp)).flatten()
     }
 
@@ -229,6 +241,7 @@ mod tests {
     use super::*;
 
     const HA1: &str = "anna:trunkline:secret";
+    const PHONE: IpAddr = IpAddr::V4(std::net::Ipv4Addr::LOCALHOST);
 
     fn answer(
         guard: &DigestAuthenticator,
@@ -237,7 +250,7 @@ mod tests {
         nc: u32,
         password_ha1: &str,
     ) -> Credentials {
-        let nonce = guard.nonce(Timestamp(now), 7);
+        let nonce = guard.nonce(Timestamp(now), 7, PHONE);
         let ha2 = algorithm.hex("REGISTER:sip:trunkline");
         let nc = format!("{nc:08x}");
         let response = algorithm.hex(&format!("{password_ha1}:{nonce}:{nc}:abc:auth:{ha2}"));
@@ -257,8 +270,13 @@ mod tests {
             let next = answer(&guard, algorithm, 1_000, 2, &ha1);
             let bad = answer(&guard, algorithm, 1_000, 3, &algorithm.hex("anna:trunkline:wrong"));
             let foreign = answer(&DigestAuthenticator::new([8; 32]), algorithm, 1_000, 1, &ha1);
+            for credentials in [&good, &bad] {
+                let forged =
+                    guard.check(Timestamp(2_000), [10, 0, 0, 1].into(), "REGISTER", credentials, Some(&ha1));
+                assert_eq!(forged, Verdict::Stale, "which tells nothing of the password");
+            }
             let mut check = |at: i64, credentials: &Credentials, ha1: Option<&str>| {
-                guard.check(Timestamp(at), "REGISTER", credentials, ha1)
+                guard.check(Timestamp(at), PHONE, "REGISTER", credentials, ha1)
             };
             assert_eq!(check(2_000, &good, None), Verdict::Wrong);
             assert_eq!(check(2_000, &bad, Some(&ha1)), Verdict::Wrong);

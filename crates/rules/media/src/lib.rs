@@ -42,6 +42,7 @@ pub mod number_plan;
 mod offer_leg;
 mod output;
 mod owners;
+mod password_throttle;
 mod phones;
 mod refusal;
 mod refused_calls;
@@ -85,6 +86,7 @@ pub use input::{
 pub use internal_call::{InternalCall, InternalInput, InternalOutput, InternalParty};
 pub use output::{Endpoint, HangUpCause, LegRef, Output, with_rtp_counts};
 pub use owners::RoutingOwners;
+pub use password_throttle::{PasswordAttempt, PasswordThrottle};
 pub use phones::{Phones, Reservation};
 pub use refusal::CallRefusal;
 pub use refused_calls::{RefusedCall, RefusedCalls};

@@ -30,7 +30,7 @@ pub(crate) fn take(node: &Arc<Node>, transaction: ServerTransaction, agent: &Age
     let ServerTransaction { request, source, arrived_at, responder, .. } = &transaction;
     // A home node forwards a call only after it has checked the password.
     if source.home.is_none()
-        && let Err(answer) = registrar::authenticate(node, request, &agent.sip_user, *arrived_at)
+        && let Err(answer) = registrar::authenticate(node, request, source, &agent.sip_user, *arrived_at)
     {
         return responder.respond(answer);
     }

@@ -34,7 +34,7 @@ use tokio::sync::{Notify, Semaphore, mpsc, watch};
 use tracing::warn;
 use trunkline_directory_rules::Directory;
 use trunkline_media_rules::{
-    CampaignCalls, HomeDevices, MediaPool, Neighbours, Phones, RefusedCalls, RoutingOwners,
+    CampaignCalls, HomeDevices, MediaPool, Neighbours, PasswordThrottle, Phones, RefusedCalls, RoutingOwners,
     Sites,
 };
 use trunkline_model::facts::{ContactFact, calendar};
@@ -104,6 +104,7 @@ pub(crate) struct Node {
     pub open_lines: OnceLock<mpsc::Sender<CallMessage>>,
     /// Checks the passwords of agents' phones, and knows the nonces in use.
     pub passwords: Mutex<DigestAuthenticator>,
+    pub password_throttle: Mutex<PasswordThrottle>,
     /// The newest owner of each routing partition. Media refuses commands of older ones.
     pub routing_owners: Mutex<RoutingOwners>,
     /// The leases of the other media nodes.
@@ -188,6 +189,7 @@ impl Node {
             campaigns: Mutex::default(),
             open_lines: OnceLock::new(),
             passwords: Mutex::new(passwords),
+            password_throttle: Mutex::default(),
             routing_owners: Mutex::default(),
             neighbours: Mutex::default(),
             trunks: Mutex::default(),

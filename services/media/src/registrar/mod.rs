@@ -2,23 +2,24 @@
 //!
 //! Agent-state stores the registrations. `devices` keeps them in sync with their flows, and `location` finds a phone's flow.
 
+mod authentication;
 mod devices;
 mod location;
 
 use std::net::SocketAddr;
 
-use sha2::{Digest as _, Sha256};
 use tracing::{info, warn};
 use trunkline_media_rules::OtherPool;
 use trunkline_model::facts::Agent;
 use trunkline_model::vocabulary::{AgentId, DeviceId, Millis, Phone, Timestamp, device_id};
 
+pub(crate) use self::authentication::authenticate;
+use self::authentication::instance_digest;
 pub(crate) use self::devices::{answers_probe, monitor_flows, register_local, unregister_local};
 pub(crate) use self::location::{dialog_owner, flow_changed, follow_device, locate, next_hop, try_next_hop};
 use crate::node::Node;
-use crate::sip::digest::{Algorithm, Credentials, Verdict};
 use crate::sip::fields::{NameAddr, Uri};
-use crate::sip::message::{Message, Method};
+use crate::sip::message::Message;
 use crate::sip::outbound::{Binding, Flow, contact_of, home_of};
 use crate::sip::stack::{Peer, ServerTransaction, Transport};
 
@@ -54,7 +55,7 @@ struct ContactUpdate {
 pub(crate) async fn register(node: &Node, transaction: ServerTransaction) {
     let ServerTransaction { request, source, arrived_at, responder, .. } = transaction;
     let user = request.to().and_then(|to| Uri::parse(&to.uri)).map(|uri| uri.user).unwrap_or_default();
-    let answer = match authenticate(node, &request, &user, arrived_at) {
+    let answer = match authenticate(node, &request, &source, &user, arrived_at) {
         Ok(agent) if !node.pool.serves(agent.cell) => node.leave_to_pool(&request, OtherPool(agent.cell)),
         Ok(agent) => match node.site_of_phone(&agent.agent_id, arrived_at) {
             Some(site) => {
@@ -68,55 +69,6 @@ pub(crate) async fn register(node: &Node, transaction: ServerTransaction) {
     responder.respond(answer);
 }
 
-/// The agent that the phone belongs to, by the name that it gives.
-///
-/// # Errors
-/// The answer that refuses the request or asks for a password.
-pub(crate) fn authenticate(
-    node: &Node,
-    request: &Message,
-    user: &str,
-    now: Timestamp,
-) -> Result<Agent, Message> {
-    let answer = |status| Message::response(request, status, "registrar");
-    let method = request.method().map_or("", Method::as_str);
-    let credentials = request
-        .values("authorization")
-        .find_map(|value| Credentials::parse(value).filter(|c| c.username == user));
-    let agent = {
-        let directory = node.directory.read();
-        directory.agent_by_sip_user(user, now).cloned()
-    };
-    let verdict = match &credentials {
-        None if request.value("authorization").is_some() => Verdict::Wrong,
-        None => Verdict::Missing,
-        Some(credentials) => {
-            let ha1 = agent.as_ref().map(|agent| match credentials.algorithm() {
-                Algorithm::Md5 => agent.sip_ha1_md5.as_str(),
-                Algorithm::Sha256 => agent.sip_ha1_sha256.as_str(),
-            });
-            let mut guard = node.passwords.lock();
-            guard.answered(&format!("{user} {}", request.call_id()));
-            guard.check(now, method, credentials, ha1)
-        }
-    };
-    match (verdict, agent) {
-        (Verdict::Granted, Some(agent)) => Ok(agent),
-        (Verdict::Missing | Verdict::Stale, _) => {
-            let stale =
-                credentials.as_ref().filter(|_| verdict == Verdict::Stale).map(Credentials::algorithm);
-            let phone = format!("{user} {}", request.call_id());
-            let challenge = node.passwords.lock().challenge(now, node.platform.mint.random(), &phone, stale);
-            Err(answer(401).with("WWW-Authenticate", challenge))
-        }
-        // The phone is not told whether the user or the password is wrong.
-        (Verdict::Wrong | Verdict::Granted, _) => {
-            info!("a phone gave wrong credentials");
-            Err(answer(403))
-        }
-    }
-}
-
 /// Decides how a phone is reached. A request goes only to the host that the REGISTER came from, whatever Contact and Path
 /// name, so an agent's password cannot direct calls at a third party.
 fn binding_of(
@@ -126,7 +78,7 @@ fn binding_of(
     agent_id: &AgentId,
     contact: &NameAddr,
 ) -> Binding {
-    let instance = contact.param("+sip.instance").map(|it| hex::encode(&Sha256::digest(it)[..8]));
+    let instance = contact.param("+sip.instance").map(|it| instance_digest(&it));
     let mut binding = Binding {
         // Headers in a URI cannot be part of a Request-URI (RFC 3261 §19.1.1).
         contact: contact.uri.split('?').next().unwrap_or_default().to_owned(),

@@ -6,6 +6,7 @@ mod foreign;
 mod home_node;
 mod ipv6;
 mod outbound_policy;
+mod passwords;
 mod pools;
 mod refused;
 mod registration;
