@@ -52,17 +52,19 @@ test.describe('from nothing', () => {
     await section(page, 'Agents');
     await button(page, 'Add an agent').click();
     await submit(page, 'Add an agent', { Name: 'Vera Lind' });
-    await page.getByLabel('Phone password').fill('a long phone password');
+    await button(page, 'Generate a password').click();
+    await expect(page.getByLabel('Phone password')).toHaveValue(/^\w{20}$/);
+    const password = await page.getByLabel('Phone password').inputValue();
     await page.getByText('Borealis · General').waitFor();
     await apply(page, 2);
 
-    const phone = await phones.seat({ id: 'agt_vera-lind', user: '1001', password: 'a long phone password' });
+    const phone = await phones.seat({ id: 'agt_vera-lind', user: '1001', password });
     const caller = await phones.dial(NUMBER);
     await expect.poll(() => caller.loudCount, 'the caller hears the upload').toBeGreaterThan(10);
     caller.press('1');
     await phone.connected();
     await cluster.slot('agt_vera-lind', 'TALKING');
-    expect(await cluster.run('get')).not.toContain('a long phone password');
+    expect(await cluster.run('get')).not.toContain(password);
   });
 
   test('agents come from a spreadsheet, and an earlier revision comes back', async ({ cluster, signIn }) => {

@@ -12543,7 +12543,7 @@ export interface components {
              * @description Their kind.
              * @enum {string}
              */
-            kind?: "ALERT_KIND_UNSPECIFIED" | "ALERT_KIND_LONG_WAIT" | "ALERT_KIND_QUEUE_STOPPED" | "ALERT_KIND_SERVICE_LEVEL" | "ALERT_KIND_UNREACHABLE" | "ALERT_KIND_LONG_BREAK" | "ALERT_KIND_INBOX_FAILING" | "ALERT_KIND_CERTIFICATIONS_ENDING";
+            kind?: "ALERT_KIND_UNSPECIFIED" | "ALERT_KIND_LONG_WAIT" | "ALERT_KIND_QUEUE_STOPPED" | "ALERT_KIND_SERVICE_LEVEL" | "ALERT_KIND_UNREACHABLE" | "ALERT_KIND_LONG_BREAK" | "ALERT_KIND_INBOX_FAILING" | "ALERT_KIND_AGENT_CALL_LIMIT" | "ALERT_KIND_NUMBER_CALL_LIMIT" | "ALERT_KIND_CERTIFICATIONS_ENDING";
             /** @description The queues, `que_…`, for a kind that is about queues; at most 10,000. */
             queueIds?: string[];
             /** @description Ends the acknowledgement instead. */
@@ -14233,7 +14233,7 @@ export interface components {
              * @description The cause.
              * @enum {string}
              */
-            kind: "ALERT_KIND_UNSPECIFIED" | "ALERT_KIND_LONG_WAIT" | "ALERT_KIND_QUEUE_STOPPED" | "ALERT_KIND_SERVICE_LEVEL" | "ALERT_KIND_UNREACHABLE" | "ALERT_KIND_LONG_BREAK" | "ALERT_KIND_INBOX_FAILING" | "ALERT_KIND_CERTIFICATIONS_ENDING";
+            kind: "ALERT_KIND_UNSPECIFIED" | "ALERT_KIND_LONG_WAIT" | "ALERT_KIND_QUEUE_STOPPED" | "ALERT_KIND_SERVICE_LEVEL" | "ALERT_KIND_UNREACHABLE" | "ALERT_KIND_LONG_BREAK" | "ALERT_KIND_INBOX_FAILING" | "ALERT_KIND_AGENT_CALL_LIMIT" | "ALERT_KIND_NUMBER_CALL_LIMIT" | "ALERT_KIND_CERTIFICATIONS_ENDING";
             /** @description The site of unreachable agents, `sit_…`; otherwise empty. */
             siteId: string;
             /** @description The queues or agents, the worst first. */

@@ -67,6 +67,7 @@ function Remedy({
   const t = useText();
   const maySkills = useMay('skills');
   const queue = subjects[0]?.queueId;
+  if (kind === 'ALERT_KIND_AGENT_CALL_LIMIT') return null;
   if (!queue) {
     const state = kind === 'ALERT_KIND_LONG_BREAK' ? 'overdue' : 'unreachable';
     return (

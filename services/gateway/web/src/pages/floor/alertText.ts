@@ -41,6 +41,10 @@ export function useAlertText(
       const values = { name: name(worst.agentId), reason, time, limit: duration(Number(worst.limitMs)) };
       return { title: t('alert.overdue', { count }), detail: t('alert.longestBreak', values) };
     }
+    if (kind === 'ALERT_KIND_AGENT_CALL_LIMIT') {
+      const detail = t('alert.agentCallLimitDetail', { names: firstNames(subjects, (it) => name(it.agentId)) });
+      return { title: t('alert.agentCallLimit', { count }), detail };
+    }
     if (count > 1) {
       const detail = firstNames(subjects, (it) => `${name(it.queueId)} (${name(queueOf(it)?.companyId ?? '')})`);
       return { title: t('alert.queues', { kind, count }), detail };
@@ -57,6 +61,7 @@ export function useAlertText(
     const detail = () => {
       if (kind === 'ALERT_KIND_LONG_WAIT') return t('alert.longest', { time, count: queue?.readyAgentCount ?? 0 });
       if (kind === 'ALERT_KIND_INBOX_FAILING') return t('alert.inboxFailing', { time });
+      if (kind === 'ALERT_KIND_NUMBER_CALL_LIMIT') return t('alert.numberCallLimitDetail');
       if (kind === 'ALERT_KIND_CERTIFICATIONS_ENDING')
         return worst.sinceMs === '0'
           ? t('certifications.noneLeft')

@@ -22,6 +22,7 @@ import { serves, SkillsField } from '../fields/Skills';
 import { useWorkRuleOptions } from '../fields/workRules';
 import { Editable, ItemActions, Kept, Tag } from '../lists/ItemParts';
 import { capacitiesOf, CHANNELS, channelsPatch, freeExtensions, hasVoice, rulesOf } from './channels';
+import { PhonePassword } from './PhonePassword';
 import { SiteField } from './SiteFields';
 
 const NAMED_COUNT_MAX = 8;
@@ -93,7 +94,7 @@ function PhoneFields(): ReactNode {
     <>
       <TextField k="sip_user" required={calls} />
       {(calls || value.sip_password) && (
-        <TextField k="sip_password" type="password" placeholder={saved?.sip_user ? t('setup.agent.unchanged') : ''} />
+        <PhonePassword placeholder={saved?.sip_user ? t('setup.agent.unchanged') : ''} />
       )}
       <p className="whole small quiet">{t(calls ? 'setup.agent.phone' : 'setup.agent.noPhone')}</p>
     </>

@@ -57,6 +57,8 @@ export function Trunks(): ReactNode {
             <TextField k="user" />
             <TextField k="number" type="tel" />
             <CountField k="weight" fallback={0} />
+            <CountField k="lines" />
+            <CountField k="inbound_lines" fallback={0} />
             <TickField k="registers" on="yes" />
             <Suspense>
               <SecretField ownerId={textOf(trunk.id)} kind="password" />
@@ -66,8 +68,14 @@ export function Trunks(): ReactNode {
         )}
       </Rows>
       <Section title={t('setup.trunks.rules')}>
+        <p className="whole small quiet">{t('setup.trunks.rulesNote')}</p>
         <TextsField k="agents_may_call" placeholder="+49, +43" />
-        <TextsField k="agents_may_not_call" placeholder="+49900" />
+        <TextsField k="agents_may_not_call" placeholder="+49180" />
+        <Part at="call_limits">
+          <CountField k="calls_per_agent" fallback={500} />
+          <CountField k="calls_per_number" fallback={100} />
+          <SpanField k="external_call_max" unit="minutes" fallback={120} />
+        </Part>
       </Section>
     </>
   );

@@ -1,1 +1,0 @@
-export{t as Callbacks,n as NextCallbacks}from"./Callbacks-Cx8F5Imf.js";

@@ -1,1 +1,0 @@
-export{t as DisputeThis}from"./DisputeThis-Cys6fL78.js";

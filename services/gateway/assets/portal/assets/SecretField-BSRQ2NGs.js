@@ -1,0 +1,1 @@
+export{t as SecretField}from"./SecretField-D1rZlB0s.js";

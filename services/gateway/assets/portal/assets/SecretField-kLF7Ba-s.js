@@ -1,1 +1,0 @@
-export{t as SecretField}from"./SecretField-CtAF7n4q.js";

@@ -1,0 +1,1 @@
+export{n as TextEditor,i as TextPlayer}from"./TextPrompt-5mGc4Ftt.js";

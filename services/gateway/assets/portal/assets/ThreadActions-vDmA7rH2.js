@@ -1,1 +1,0 @@
-export{t as CompleteAsSpam,n as SplitMail}from"./threadActions-rN6mb4B0.js";

@@ -1,1 +1,0 @@
-export{a as MergedThreads}from"./threadActions-rN6mb4B0.js";
