@@ -225,7 +225,7 @@ pub(super) fn fields(fact: &DirectoryFact) -> Vec<Field> {
             field("sip_user", &it.sip_user),
             secret("sip_ha1_md5", &it.sip_ha1_md5),
             secret("sip_ha1_sha256", &it.sip_ha1_sha256),
-            optional("sip_password", it.sip_password_short.then_some("short, for private networks only")),
+            optional("sip_limit", it.sip_password_short.then_some("private networks, for a short password")),
             optional("team", it.team_id.as_ref()),
             field("public_name", &it.public_name),
             field("staff_number", &it.staff_number),

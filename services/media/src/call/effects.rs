@@ -1,7 +1,7 @@
 //! Performs the outputs of a contact's state machine.
 
 use tracing::{debug, error, warn};
-use trunkline_media_rules::{CallSignal, Endpoint, HangUpCause, Input, LegRef, Output};
+use trunkline_media_rules::{Endpoint, HangUpCause, Input, LegRef, Output};
 use trunkline_model::facts::campaigns::CallStage;
 use trunkline_model::vocabulary::{AgentId, CompanyId, LegId, PhoneNumber};
 
@@ -195,8 +195,7 @@ impl ContactTask {
                     Ok(permit) => permit,
                     Err(why) => {
                         warn!(%contact_id, %leg_id, %why, "did not dial a number");
-                        let signal = CallSignal::Failed(why.failure());
-                        return self.again.push_back(Input::Called { leg_id, signal });
+                        return self.again.push_back(why.input(&request.kind, leg_id));
                     }
                 };
                 let (caller, dialled) = (caller_id.number.as_ref(), caller_id.dialled.as_ref());

@@ -6,7 +6,9 @@ use jiff::civil::Date;
 use trunkline_directory_rules::{Directory, NumberRefusal, NumberSource};
 use trunkline_model::facts::calendar::day_of;
 use trunkline_model::facts::{CallFailure, CallLimits};
-use trunkline_model::vocabulary::{AgentId, CallerDigest, CompanyId, PhoneNumber, QueueId, Timestamp};
+use trunkline_model::vocabulary::{AgentId, CallerDigest, CompanyId, LegId, PhoneNumber, QueueId, Timestamp};
+
+use crate::input::{CallSignal, Input};
 
 /// Why a number is dialled.
 #[derive(Debug, Clone, PartialEq, Eq)]
@@ -104,9 +106,16 @@ impl DialDenial {
         if matches!(self, Self::NoLine) { 503 } else { 403 }
     }
 
-    /// Only a forbidden number uses up a callback's attempts. The other causes pass.
-    pub const fn failure(self) -> CallFailure {
-        if matches!(self, Self::Number(_)) { CallFailure::Refused } else { CallFailure::Unreachable }
+    /// What the contact is told of its call. A callback to a forbidden number is called off, and any other uses up no attempt.
+    pub fn input(self, kind: &CallKind, leg_id: LegId) -> Input {
+        let failure = match (self, kind) {
+            (Self::Number(_), CallKind::ScheduledCallback(_) | CallKind::RequestedCallback) => {
+                return Input::Closed;
+            }
+            (Self::Number(_), _) => CallFailure::Refused,
+            _ => CallFailure::Unreachable,
+        };
+        Input::Called { leg_id, signal: CallSignal::Failed(failure) }
     }
 }
 

@@ -6,9 +6,10 @@ use trunkline_model::facts::*;
 use trunkline_model::vocabulary::*;
 use trunkline_runtime::grpc::reason_of;
 
-use crate::callback::define_callback;
+use crate::callback::{asks_for_a_callback, define_callback, visit};
 use crate::support::carrier::{OUTSIDE, operator_with, world_with_trunk};
 use crate::support::centre::Centre;
+use crate::support::phone::{offer_in_visit, phone};
 use crate::support::rtp::Rtp;
 use crate::support::ua::Ua;
 use crate::support::*;
@@ -69,6 +70,28 @@ async fn an_exit_that_was_stored_before_its_number_was_barred_is_not_dialled() {
     let _caller = presses(&world, &node, "4930111111", 1, "3").await;
     until_count(&world, "ContactQueueRequested", 2).await;
     assert_eq!(by_reason(&node, "trunkline_media_dials_refused_total"), ["NUMBER_NOT_ALLOWED 1"]);
+    node.stop().await;
+}
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn a_callback_is_called_off_when_its_number_was_barred_after_the_promise() {
+    let (world, carrier) = (World::new().await, carrier().await);
+    define_callback(&world, &carrier).await;
+    let node = world.start(world.config()).await;
+    let contact_id = asks_for_a_callback(&world, &node, "barred-later").await;
+    visit(&world, 2).await;
+    node.stop().await;
+    let call_rules = vec![CallRule { prefix: "+4930111".to_owned(), allowed: false }];
+    world
+        .revise(3, vec![DirectoryFact::OperatorDefined(Operator { call_rules, ..operator_with(&carrier) })])
+        .await;
+    let mut node = world.start(world.config()).await;
+    visit(&world, 3).await;
+    let phone = phone(&world, &node).await;
+    let ringing = offer_in_visit(3, &world, &mut node, &phone, &contact_id).await;
+    let _agent = phone.pick_up(&ringing, Rtp::new()).await;
+    assert_eq!(causes(&world.ended(1).await), [ContactEndCause::CalledOff]);
+    phone.accept(Method::Bye).await;
     node.stop().await;
 }
 

@@ -1,1 +1,0 @@
-export{t as Action}from"./Action-Cjhl9bIN.js";

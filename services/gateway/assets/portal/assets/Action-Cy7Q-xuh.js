@@ -1,0 +1,1 @@
+export{t as Action}from"./Action-PiDQB4cm.js";

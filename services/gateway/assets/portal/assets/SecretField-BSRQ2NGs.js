@@ -1,1 +1,0 @@
-export{t as SecretField}from"./SecretField-D1rZlB0s.js";
