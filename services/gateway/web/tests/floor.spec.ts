@@ -182,3 +182,19 @@ test('a queue says why each contact waits, and is paused, resumed and moved from
   await page.getByText('No contact is waiting.').waitFor();
   expect((await explained()).queueId).not.toBe(TASKS.id);
 });
+
+test('the floor names the agent and the queue that are at a daily limit of calls', async ({ signIn }) => {
+  const page = await signIn('supervisor', '/floor');
+  await page.route(/\/floor\/alerts(\?|$)/, (route) => {
+    const subject = { agentId: '', queueId: '', sinceMs: '1800000000000', limitMs: '0' };
+    const alert = { siteId: '', acknowledgedBy: '', acknowledgedByName: '', acknowledgedUntilMs: '0' };
+    const alerts = [
+      { ...alert, kind: 'ALERT_KIND_NUMBER_CALL_LIMIT', subjects: [{ ...subject, queueId: SUPPORT.id }] },
+      { ...alert, kind: 'ALERT_KIND_AGENT_CALL_LIMIT', subjects: [{ ...subject, agentId: OLGA.id }] },
+    ];
+    return route.fulfill({ json: { alerts, unavailableServices: [] } });
+  });
+  const alerts = page.getByRole('list', { name: 'Alerts' });
+  await expect(alerts).toContainText(/Helio Mobile, .*: a number has reached its daily limit of calls/);
+  await expect(alerts).toContainText(/1 agent has reached the daily limit of outbound calls.*Olga Petrova/);
+});

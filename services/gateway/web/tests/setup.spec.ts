@@ -159,3 +159,12 @@ readOnlyTest('dates are typed in the order of the portal’s language, not the b
   await button(page, /^Применить/).click();
   await expect(effective.nth(3)).toBeFocused();
 });
+
+test('the limits of calls are set beside the trunks', async ({ cluster, signIn }) => {
+  const revision = Number(/^revision: (\d+)/m.exec(await cluster.run('get'))?.[1]);
+  const page = await signIn('administrator', '/setup/trunks');
+  await page.getByLabel('Calls a day by one agent').fill('800');
+  await page.getByLabel('Longest call without an agent').fill('180');
+  await apply(page, revision + 1);
+  expect(await cluster.run('get')).toMatch(/calls_per_agent: 800,?\s+external_call_max: 3h/);
+});

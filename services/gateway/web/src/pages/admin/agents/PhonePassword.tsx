@@ -11,7 +11,7 @@ const ALPHABET = 'abcdefghijkmnpqrstuvwxyz23456789';
 const generate = () =>
   Array.from(crypto.getRandomValues(new Uint8Array(20)), (it) => ALPHABET[it % ALPHABET.length]).join('');
 
-/** A generated password is shown until it is applied, because it cannot be read back. */
+/** A generated password is shown in full, because it cannot be read back later. */
 export function PhonePassword({ placeholder }: { placeholder: string }): ReactNode {
   const t = useText();
   const { value, set } = useBound('sip_password');
@@ -24,7 +24,7 @@ export function PhonePassword({ placeholder }: { placeholder: string }): ReactNo
   };
   return (
     <>
-      <TextField k="sip_password" type={shown ? 'text' : 'password'} placeholder={placeholder} />
+      <TextField k="sip_password" type={shown ? 'text' : 'password'} wide={shown} placeholder={placeholder} />
       <div className="whole acts">
         <button type="button" onClick={propose}>
           {t('setup.agent.generate')}

@@ -1,0 +1,1 @@
+export{t as Action}from"./Action-CNoMBW1v.js";

@@ -1,1 +1,0 @@
-export{t as Action}from"./Action-PiDQB4cm.js";

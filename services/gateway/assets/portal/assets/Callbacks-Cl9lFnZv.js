@@ -1,1 +1,0 @@
-export{t as Callbacks,n as NextCallbacks}from"./Callbacks-C2ToDUZm.js";

@@ -1,0 +1,1 @@
+export{t as Callbacks,n as NextCallbacks}from"./Callbacks-CLP-kmPA.js";

@@ -1,0 +1,1 @@
+export{t as DisputeThis}from"./DisputeThis-DzH7lzDR.js";

@@ -1,0 +1,1 @@
+export{n as StandaloneIndex}from"./NavigationIndex-DXe-DCId.js";

@@ -1,1 +1,0 @@
-export{t as SecretField}from"./SecretField-8XNQ3mEo.js";

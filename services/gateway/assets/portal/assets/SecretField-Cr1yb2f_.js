@@ -1,0 +1,1 @@
+export{t as SecretField}from"./SecretField-ntNNMnL2.js";

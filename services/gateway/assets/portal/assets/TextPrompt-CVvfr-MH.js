@@ -1,0 +1,1 @@
+export{n as TextEditor,i as TextPlayer}from"./TextPrompt-B03570lX.js";
