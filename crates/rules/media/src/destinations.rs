@@ -1,7 +1,7 @@
 //! Resolves a contact's queue, flow and next destinations from the directory.
 
 use crate::input::{ExternalNumber, NextDestination, QueueTerms, Service};
-use trunkline_directory_rules::{Directory, NumberSource};
+use trunkline_directory_rules::Directory;
 use trunkline_model::facts::{Company, Flow, Queue};
 use trunkline_model::vocabulary::{
     CompanyId, Destination, ExitCause, FlowId, LegId, PhoneNumber, Promise, Timestamp,
@@ -55,10 +55,8 @@ impl<'a> DestinationResolver<'a> {
             },
             Destination::Callback(terms) => {
                 let (company_id, number) = caller.ok_or("the caller's number is not known")?;
-                directory
-                    .check_number(number, NumberSource::Customer(company_id), at)
-                    .map_err(|it| it.to_string())?;
-                let number = number.clone();
+                let number =
+                    directory.callback_number(number, company_id, at).map_err(|it| it.to_string())?;
                 directory.trunk(None, at).ok_or("no trunk is defined to call back through")?;
                 let time_zone = directory.zone_of(&number, at).ok_or("no operator is defined")?.to_owned();
                 if !terms.can_be_kept(at, &time_zone) {

@@ -196,6 +196,8 @@ pub enum Input {
     CallRefused {
         retry_at: Option<Timestamp>,
     },
+    /// The outbound policy does not allow the call of [`Contact::callback_request`](crate::Contact::callback_request).
+    CallbackDenied(crate::DialDenial),
     /// Nothing but time passed.
     Tick,
 }

@@ -55,6 +55,11 @@ impl ContactTask {
                 if self.legs.get(&agent(&offer.offer_id)).is_none() {
                     self.trace.offered(&offer, &traceparent);
                 }
+                if let Some(request) = self.engine.callback_request(&offer)
+                    && let Err(denial) = self.node.check_dial(&request).await
+                {
+                    self.feed(now, Input::CallbackDenied(denial));
+                }
                 let live = !self.closed;
                 self.turn(now, Input::Offer(offer)).await?;
                 let _ = reply.send(live);

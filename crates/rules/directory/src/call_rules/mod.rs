@@ -91,15 +91,41 @@ impl Directory {
         }
     }
 
-    /// A trunk without a number plan gets a caller ID back as it sent it, and may read it as a national or an international number.
-    fn check_digits(&self, digits: &str, company_id: &CompanyId, at: Timestamp) -> Result<(), NumberRefusal> {
+    /// The number at which a caller ID is called back: as it came, or as a national number where a trunk could take its digits for a
+    /// foreign one.
+    ///
+    /// # Errors
+    /// Why the caller gets no callback.
+    pub fn callback_number(
+        &self,
+        caller: &PhoneNumber,
+        company_id: &CompanyId,
+        at: Timestamp,
+    ) -> Result<PhoneNumber, NumberRefusal> {
         let source = NumberSource::Customer(company_id);
+        let Err(refusal) = self.check_number(caller, source, at) else { return Ok(caller.clone()) };
+        match self.national_readings(caller.reveal(), company_id, at).as_slice() {
+            [only] if !caller.is_e164() => self.check_number(only, source, at).map(|()| only.clone()),
+            _ => Err(refusal),
+        }
+    }
+
+    /// The numbers that digits stand for when they are dialled in the company's countries.
+    fn national_readings(&self, digits: &str, company_id: &CompanyId, at: Timestamp) -> Vec<PhoneNumber> {
         let mut countries: Vec<_> =
             self.own_numbers(company_id, at).filter_map(PhoneNumber::country).collect();
         countries.sort_unstable();
         countries.dedup();
         let readings = countries.into_iter().filter_map(|it| DialPlan::of_country(it)?.read(digits).ok());
-        let national: Vec<_> = readings.filter(|it| !it.zero_restored).map(|it| it.number).collect();
+        let mut numbers: Vec<_> = readings.filter(|it| !it.zero_restored).map(|it| it.number).collect();
+        numbers.dedup();
+        numbers
+    }
+
+    /// A trunk without a number plan gets a caller ID back as it sent it, and may read it as a national or an international number.
+    fn check_digits(&self, digits: &str, company_id: &CompanyId, at: Timestamp) -> Result<(), NumberRefusal> {
+        let (source, national) =
+            (NumberSource::Customer(company_id), self.national_readings(digits, company_id, at));
         if national.is_empty() {
             return Err(NumberRefusal::Foreign);
         }
@@ -231,6 +257,23 @@ mod tests {
         ] {
             let found = check(&directory, number, NumberSource::Customer(&id(company)));
             assert_eq!(found, expected, "{number} for {company}");
+        }
+    }
+
+    #[test]
+    fn digits_that_could_be_foreign_are_called_back_as_the_national_number() {
+        let directory = directory(&[], &[]);
+        for (company, digits, expected) in [
+            // Florida, or Singapore.
+            ("cmp_us", "6562345678", Ok("+16562345678")),
+            ("cmp_us", "2125550100", Ok("2125550100")),
+            ("cmp_us", "9005550100", Err(Premium)),
+            ("cmp_us", "011252611234567", Err(Foreign)),
+            ("cmp_de", "252611234567", Err(Foreign)),
+        ] {
+            let caller = PhoneNumber::as_sent(digits).unwrap();
+            let found = directory.callback_number(&caller, &id(company), Timestamp(1));
+            assert_eq!(found.as_ref().map(PhoneNumber::reveal).map_err(|it| *it), expected, "{digits}");
         }
     }
 }

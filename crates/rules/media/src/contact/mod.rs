@@ -231,6 +231,7 @@ impl Engine for Contact {
         match input {
             Input::Invited(invited) => self.invited(now, *invited),
             Input::CallerAcked | Input::CallRefused { .. } | Input::Tick => {}
+            Input::CallbackDenied(denial) => self.callback_denied(now, denial),
             Input::CallLead(call) => self.call_lead(now, *call),
             Input::Lead(signal) => self.lead_signal(now, signal),
             Input::Greeting(event) => self.greeting_event(now, event),

@@ -282,7 +282,7 @@ impl Contact {
     }
 
     /// Whether an offer still rings, waits for agent-state, or is the one by which agent and caller talk.
-    fn lives(&self, offer_id: &OfferId) -> bool {
+    pub(super) fn lives(&self, offer_id: &OfferId) -> bool {
         match &self.phase {
             Phase::Queued { round, .. } => round.has(offer_id),
             Phase::Talking { offer, consultation, .. } => {

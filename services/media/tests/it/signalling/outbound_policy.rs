@@ -9,7 +9,7 @@ use trunkline_runtime::grpc::reason_of;
 use crate::callback::{asks_for_a_callback, define_callback, visit};
 use crate::support::carrier::{OUTSIDE, operator_with, world_with_trunk};
 use crate::support::centre::Centre;
-use crate::support::phone::{offer_in_visit, phone};
+use crate::support::phone::{offer, phone};
 use crate::support::rtp::Rtp;
 use crate::support::ua::Ua;
 use crate::support::*;
@@ -87,11 +87,35 @@ async fn a_callback_is_called_off_when_its_number_was_barred_after_the_promise()
         .await;
     let mut node = world.start(world.config()).await;
     visit(&world, 3).await;
-    let phone = phone(&world, &node).await;
-    let ringing = offer_in_visit(3, &world, &mut node, &phone, &contact_id).await;
-    let _agent = phone.pick_up(&ringing, Rtp::new()).await;
+    node.rpc.offer_contact(OfferContactRequest { visit: 3, ..offer(&contact_id, 1, 1) }).await.unwrap();
     assert_eq!(causes(&world.ended(1).await), [ContactEndCause::CalledOff]);
-    phone.accept(Method::Bye).await;
+    node.stop().await;
+}
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn a_callback_that_finds_no_line_rings_no_agent() {
+    let (world, carrier) = (World::new().await, carrier().await);
+    define_callback(&world, &carrier).await;
+    let mut operator = operator_with(&carrier);
+    operator.trunks[0].line_count = 1;
+    world.revise(3, vec![DirectoryFact::OperatorDefined(operator)]).await;
+    let mut node = world.start(world.config()).await;
+    let contact_id = asks_for_a_callback(&world, &node, "no-line").await;
+    visit(&world, 2).await;
+    let _on_the_line = node.caller("4930111112", OUTSIDE, "has-the-line").await;
+    let phone = phone(&world, &node).await;
+    let device_uri = format!("sip:anna@{}", phone.address);
+    let offered = OfferContactRequest { visit: 2, device_uri, ..offer(&contact_id, 1, 1) };
+    node.rpc.offer_contact(offered).await.unwrap();
+    let facts = world.facts_until("the offer's end", |it| names(it).contains(&"OfferFailed")).await;
+    let own: Vec<_> = facts.into_iter().filter(|it| *it.fact.contact_id() == contact_id).collect();
+    let left = |it: &Recorded<ContactFact>| {
+        matches!(
+            it.fact,
+            ContactFact::ContactFlowedOut { visit: 2, reason: FlowOutReason::CallbackFailed, .. }
+        )
+    };
+    assert!(own.iter().any(left) && !names(&own).contains(&"OfferAlerting"), "{:?}", names(&own));
     node.stop().await;
 }
 

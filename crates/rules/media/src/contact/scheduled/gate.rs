@@ -3,6 +3,8 @@
 //! The gate is asked before the agent's reservation is accepted. So a refused call is no attempt, and no work.
 
 use crate::contact::{Contact, Phase};
+use crate::dialling::{CallKind, DialDenial, DialRequest};
+use crate::input::Offer;
 use trunkline_model::facts::FlowOutReason;
 use trunkline_model::vocabulary::{CompanyId, Millis, PhoneNumber, QueueId, Timestamp};
 
@@ -34,6 +36,29 @@ impl Contact {
         };
         let (company_id, queue_id) = (service.company_id.clone(), service.queue.queue_id.clone());
         Some(GatedCall { company_id, queue_id, number: callback.promise.number.clone() })
+    }
+
+    /// The call that a callback makes if this offer is taken. Asking the outbound policy first spares the agent a call that fails.
+    pub fn callback_request(&self, offer: &Offer) -> Option<DialRequest> {
+        let callback = self.promised().filter(|it| !it.on_line && it.placed_by.is_none())?;
+        let Phase::Queued { service, visit, .. } = &self.phase else { return None };
+        let agent_id = (!self.calls_caller_first(offer)).then(|| offer.agent_id.clone());
+        let kind = match callback.promise.due_at {
+            None => CallKind::RequestedCallback,
+            Some(_) => CallKind::ScheduledCallback(agent_id),
+        };
+        let repeated = self.past.knows(&offer.offer_id) || self.lives(&offer.offer_id);
+        (*visit == offer.visit && !repeated)
+            .then(|| *service.dial_request(kind, callback.promise.number.clone()))
+    }
+
+    /// A callback to a forbidden number is called off. Any other comes back after its pause, and uses up no attempt.
+    pub(in crate::contact) fn callback_denied(&mut self, now: Timestamp, denial: DialDenial) {
+        match denial {
+            DialDenial::Number(_) => self.withdraw(now),
+            _ if self.is_away() => self.later(now, FlowOutReason::CallbackFailed),
+            _ => {}
+        }
     }
 
     /// Whether the next input puts a callback into its queue. A check before that spares an agent a call that is refused.
