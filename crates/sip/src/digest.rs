@@ -4,6 +4,8 @@
 //! A nonce contains its time and a signature, so the server stores nothing for a nonce that is never used. For a used
 //! nonce it keeps the highest count until the nonce expires. The same or a lower count is a replay.
 
+mod common_passwords;
+
 use std::collections::BTreeMap;
 use std::net::IpAddr;
 
@@ -11,6 +13,7 @@ use md5::{Digest as _, Md5};
 use sha2::Sha256;
 use trunkline_model::vocabulary::{Millis, Timestamp};
 
+pub use self::common_passwords::CommonPasswords;
 use super::fields::split_list;
 
 pub const REALM: &str = "trunkline";

@@ -55,7 +55,7 @@ use crate::node::registry::ContactRegistry;
 use crate::node::writer::LeasedWriter;
 use crate::plane::{LegHandle, LegStats, MediaPlane};
 use crate::recording::store::RecordingStore;
-use crate::sip::digest::DigestAuthenticator;
+use crate::sip::digest::{CommonPasswords, DigestAuthenticator};
 use crate::sip::message::Message;
 use crate::sip::stack::Stack;
 use crate::sip::trunks::Trunks;
@@ -105,6 +105,7 @@ pub(crate) struct Node {
     /// Checks the passwords of agents' phones, and knows the nonces in use.
     pub passwords: Mutex<DigestAuthenticator>,
     pub password_throttle: Mutex<PasswordThrottle>,
+    pub common_passwords: CommonPasswords,
     /// The newest owner of each routing partition. Media refuses commands of older ones.
     pub routing_owners: Mutex<RoutingOwners>,
     /// The leases of the other media nodes.
@@ -190,6 +191,7 @@ impl Node {
             open_lines: OnceLock::new(),
             passwords: Mutex::new(passwords),
             password_throttle: Mutex::default(),
+            common_passwords: CommonPasswords::default(),
             routing_owners: Mutex::default(),
             neighbours: Mutex::default(),
             trunks: Mutex::default(),

@@ -73,7 +73,12 @@ pub(crate) fn authenticate(
         (Verdict::Stale, _) => return Err(challenge(Some(credentials.algorithm()))),
         (_, None) => "unknown_user",
         (Verdict::Wrong, _) => "wrong_password",
-        (_, Some(agent)) if agent.sip_password_short && !is_private(origin.ip()) => "short_password",
+        (_, Some(agent))
+            if !is_private(origin.ip())
+                && (agent.sip_password_short || node.common_passwords.include(user, &agent.sip_ha1_md5)) =>
+        {
+            "short_password"
+        }
         (Verdict::Granted, Some(agent)) => {
             throttle.granted(&attempt);
             return Ok(agent.clone());

@@ -59,7 +59,9 @@ async fn a_short_password_works_only_from_private_networks() {
     let world = World::new().await;
     let sip_ha1_md5 = hex::encode(Md5::digest("ben:trunkline:pw"));
     let ben = Agent { sip_ha1_md5, sip_password_short: true, ..samples::agent("ben") };
-    world.define(vec![samples::revision(2, 0), DirectoryFact::AgentDefined(ben)]).await;
+    let sip_ha1_md5 = hex::encode(Md5::digest("cora:trunkline:kT7-wq2Lx9Rb"));
+    let cora = DirectoryFact::AgentDefined(Agent { sip_ha1_md5, ..samples::agent("cora") });
+    world.define(vec![samples::revision(2, 0), DirectoryFact::AgentDefined(ben), cora]).await;
     let node = world.start(world.config()).await;
     let mut ua = Ua::new(node.sip).await;
     for (user, password, behind, status) in [
@@ -67,7 +69,9 @@ async fn a_short_password_works_only_from_private_networks() {
         ("ben", "pw", Some("10.1.2.3"), 200),
         ("ben", "pw", Some("203.0.113.9"), 403),
         ("ben", "pw", Some("2001:db8::9"), 403),
-        ("anna", ANNA_PASSWORD, Some("203.0.113.9"), 200),
+        ("cora", "kT7-wq2Lx9Rb", Some("203.0.113.9"), 200),
+        // Her password's length is not stored.
+        ("anna", ANNA_PASSWORD, Some("203.0.113.9"), 403),
     ] {
         assert_eq!(
             register(&mut ua, user, password, behind).await.status(),
@@ -75,6 +79,6 @@ async fn a_short_password_works_only_from_private_networks() {
             "{user} {behind:?}"
         );
     }
-    assert_eq!(by_reason(&node, FAILED), ["short_password 2"]);
+    assert_eq!(by_reason(&node, FAILED), ["short_password 3"]);
     node.stop().await;
 }
