@@ -329,6 +329,27 @@ tests:
     - {labels: '{alertname="TrunklineDiskLow"}', value: 1}
     - {labels: '{alertname="TrunklineDiskFull"}', value: 1}
 
+- name: one clock is ahead, one behind and one nearly right, and then the time jumps
+  interval: 15s
+  input_series:
+  - {series: 'trunkline_process_ready{namespace="t", job="media", pod="m-0"}', values: '1x80'}
+  - {series: 'trunkline_process_clock_offset_seconds{namespace="t", pod="m-0"}', values: '0x20 3600x20 0x40'}
+  - {series: 'trunkline_process_clock_offset_seconds{namespace="t", pod="m-1"}', values: '0x20 -7x20 0x40'}
+  - {series: 'trunkline_process_clock_offset_seconds{namespace="t", pod="m-2"}', values: '2x80'}
+  - {series: 'trunkline_process_clock_jump_seconds{namespace="t", pod="m-0"}', values: '0x50 31536000x30'}
+  promql_expr_test:
+  - expr: *firing
+    eval_time: 4m
+    exp_samples: []
+  - expr: *firing
+    eval_time: 8m
+    exp_samples:
+    - {labels: '{alertname="TrunklineClockWrong"}', value: 2}
+  - expr: *firing
+    eval_time: 15m
+    exp_samples:
+    - {labels: '{alertname="TrunklineClockJumped"}', value: 1}
+
 - name: a certificate has 30 days left, then 10, then 1
   interval: 15s
   input_series:

@@ -18,7 +18,7 @@ use tonic::metadata::MetadataValue;
 use tonic::{Code, Status};
 use trunkline_agent_state_api::v1::{AcquireLeaseRequest, ReleaseLeaseRequest, RenewLeaseRequest};
 use trunkline_model::vocabulary::{Epoch, Millis, NodeId, Timestamp};
-use trunkline_runtime::clock::Clock;
+use trunkline_runtime::clock::{Clock, SKEW_MAX};
 use trunkline_runtime::grpc;
 use trunkline_runtime::shutdown::Shutdown;
 
@@ -46,10 +46,6 @@ const PAUSE_SOON: Millis = Millis(100);
 /// The minimum timeout of a lease call, so that a short TTL does not make every call time out.
 const CALL_TIME_MIN: Millis = Millis(250);
 
-/// How far a clock may be ahead of agent-state's. A process further ahead would record future times, and its deadlines would be
-/// longer than those of other processes.
-const AHEAD_MAX: Millis = Millis(5_000);
-
 /// Adds the lease holder, and the time left unless the lease is renewed, to a rejection. For the service that grants leases.
 pub fn tell_holder(refusal: &mut Status, holder: &NodeId, left: Millis) {
     if let Ok(holder) = MetadataValue::try_from(holder.as_str()) {
@@ -66,7 +62,7 @@ pub fn tell_holder(refusal: &mut Status, holder: &NodeId, left: Millis) {
 /// When the candidate's clock is too far ahead.
 pub fn check_clock(sent_at: Timestamp, now: Timestamp) -> Result<(), Status> {
     let by = sent_at.since(now);
-    if by <= AHEAD_MAX {
+    if by <= SKEW_MAX {
         return Ok(());
     }
     let message = AcquireError::Ahead { by }.to_string();
@@ -146,26 +142,27 @@ impl Candidate<'_> {
     /// When there is no lease.
     pub async fn ask(&self) -> Result<Lease, AcquireError> {
         let ttl = self.standalone.ttl(self.ttl.max(TTL_MIN));
-        let sent_at = self.clock.now();
+        let (sent_at, judged_at) = (self.clock.now(), judged_time(self.clock));
         let request = AcquireLeaseRequest {
             command_id: String::new(),
             resource: self.resource.to_owned(),
             holder: self.holder.to_string(),
             ttl_ms: ttl.0,
             address: self.address.to_owned(),
-            sent_at_ms: sent_at.0,
+            sent_at_ms: judged_at.0,
         };
         let granted = match self.client.with_time_max(call_time_max(ttl)).acquire_lease(request).await {
             Ok(granted) => granted,
             Err(status) => return Err(AcquireError::from(status)),
         };
-        // The voters of earlier releases do not check the clock.
-        if let Some(by) = ahead(sent_at, granted.expires_at_ms, ttl) {
+        // A voter that began to lead after it had taken the request has not checked the clock.
+        if let Some(by) = ahead(judged_at, granted.expires_at_ms, ttl) {
             self.give_back(Epoch(granted.epoch)).await;
             return Err(AcquireError::Ahead { by });
         }
         // Deadlines made here are judged by agent-state's time, which never falls.
         let moved = self.clock.not_before(Timestamp(granted.expires_at_ms) - ttl);
+        self.clock.confirm(Timestamp(granted.expires_at_ms) - ttl, ttl);
         let until = sent_at + moved + ttl;
         tracing::info!(resource = self.resource, epoch = granted.epoch, "lease taken");
         let tenure = Tenure::new(self.resource, Epoch(granted.epoch), self.clock, until, self.doubt);
@@ -478,12 +475,18 @@ fn call_time_max(ttl: Millis) -> Duration {
     Duration::from_millis(Millis(ttl.0 / 3).max(CALL_TIME_MIN).0.unsigned_abs()).min(CALL_TIME_MAX)
 }
 
+/// The time that must not be ahead of agent-state's. It includes a jump of the machine's clock that the process ignores: brokers, buckets
+/// and TLS still go by the machine's.
+fn judged_time(clock: &Clock) -> Timestamp {
+    clock.now().max(clock.afresh().now())
+}
+
 /// By how much a clock that read `sent_at` is too far ahead of agent-state, judged by the expiry that agent-state granted; 0 without
 /// one.
 fn ahead(sent_at: Timestamp, expires_at_ms: i64, ttl: Millis) -> Option<Millis> {
     let theirs = Timestamp(expires_at_ms) - ttl;
     let by = sent_at.since(theirs);
-    (expires_at_ms > 0 && by > AHEAD_MAX).then_some(by)
+    (expires_at_ms > 0 && by > SKEW_MAX).then_some(by)
 }
 
 /// Whether agent-state will never grant this.

@@ -11,6 +11,7 @@ use std::path::{Path, PathBuf};
 use parking_lot::Mutex;
 use tonic::Status;
 use trunkline_model::vocabulary::{CompanyId, Millis};
+use trunkline_runtime::clock::AgreedTime;
 use trunkline_runtime::paging::Cursor;
 use trunkline_search::{ENTRY_LEN_MAX, Entry, Probe, QUERY_LEN_MAX, QueryError, scan};
 
@@ -214,8 +215,13 @@ impl SearchIndex {
         Ok(page.newest_first())
     }
 
-    /// Deletes the days that begin before an instant.
-    pub fn remove_days(&self, company_id: &CompanyId, before_ms: i64) -> io::Result<()> {
+    /// Deletes the days that begin before the first instant that is kept.
+    pub fn expire(&self, company_id: &CompanyId, first_kept: AgreedTime) -> io::Result<()> {
+        self.erase_days(company_id, first_kept.get().0)
+    }
+
+    /// Deletes the days that begin before the time of a recorded erasure.
+    pub fn erase_days(&self, company_id: &CompanyId, before_ms: i64) -> io::Result<()> {
         let mut whole = self.whole.lock();
         for (_, path) in self.days(company_id, i64::MIN..before_ms)? {
             whole.remove(&path);
@@ -347,7 +353,7 @@ mod tests {
         assert_eq!(index.candidates(&id("cmp_b"), &probe, 0..i64::MAX, None, 2).unwrap(), []);
 
         index.remove(&company, 0..i64::MAX, |it| it.id == b"erased").unwrap();
-        index.remove_days(&company, DAY_MS).unwrap();
+        index.erase_days(&company, DAY_MS).unwrap();
         assert_eq!(names(&index.candidates(&company, &probe, 0..i64::MAX, None, 9).unwrap()), "new late");
         assert!(!String::from_utf8_lossy(&fs::read(dir.path().join("cmp_a/1")).unwrap()).contains("erased"));
     }

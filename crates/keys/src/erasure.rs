@@ -13,7 +13,7 @@ use serde::{Deserialize, Serialize};
 use tokio::time::Instant;
 use trunkline_model::stores::{CUSTOMERS, KeyPath, MessagePath, THREADS, message_of};
 use trunkline_model::vocabulary::{CallerDigest, CompanyId, ContactId, PhoneNumber, Timestamp};
-use trunkline_runtime::clock::Clock;
+use trunkline_runtime::clock::{AgreedTime, Clock};
 use trunkline_runtime::id_generator::time_of;
 use trunkline_runtime_log::archive::checksum;
 
@@ -449,13 +449,15 @@ impl KeyStore {
     pub async fn expire(
         &self,
         company_id: Option<&CompanyId>,
-        first_kept: Timestamp,
+        first_kept: AgreedTime,
         kept: &[ContactId],
     ) -> Result<(), KeyStoreError> {
         let (inner, company) = (self.inner()?, company_id.map_or(NO_COMPANY, CompanyId::as_str));
         let leaves: Vec<u64> = kept.iter().map(|it| contact_leaf(it.as_str())).collect();
         let (keys, mut changed) = (inner.company(company), false);
-        for name in inner.objects.trees(company).await?.into_keys().filter(|name| name.ends_by(first_kept)) {
+        for name in
+            inner.objects.trees(company).await?.into_keys().filter(|name| name.ends_by(first_kept.get()))
+        {
             let leaves: &[u64] = if name.usage == TreeUse::Contacts { &leaves } else { &[] };
             let company = (company, keys.key(&inner.objects).await?);
             changed |= inner.objects.change_tree(company, name, |tree| tree.retain(leaves)).await?;

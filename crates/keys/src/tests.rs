@@ -234,7 +234,13 @@ async fn retention_destroys_old_days_except_for_contacts_that_are_kept() {
     for (kept, opened) in
         [(vec![id("ctc_callback")], ["", "ctc_callback", "ctc_new"]), (vec![], ["", "", "ctc_new"])]
     {
-        keys.expire(Some(&aurora()), later, &kept).await.unwrap();
+        keys.expire(
+            Some(&aurora()),
+            trunkline_runtime::clock::Clock::manual(later).0.agreed().unwrap(),
+            &kept,
+        )
+        .await
+        .unwrap();
         let reader = process(dir.path());
         for (sealed, opened) in sealed.iter().zip(opened) {
             assert_eq!(reader.open(sealed).await.unwrap(), opened);

@@ -4,15 +4,31 @@
 //! clock has caught up. Otherwise deadlines would stand still for the difference, and agent-state, whose time never
 //! falls, would refuse every new one.
 //!
+//! The clock of a server process also ignores a jump of the machine's clock ahead, until agent-state has that time too. Otherwise every
+//! deadline would pass at once, and live calls would be billed for the difference.
+//!
 //! Wall time ([`Timestamp`]) is for facts and absolute deadlines. Timers that only limit an attempt (a retry, a
 //! connect) use tokio's monotonic time directly and never become a fact.
+
+mod agreed;
 
 use std::sync::{Arc, LazyLock};
 use std::time::{Duration, Instant, SystemTime, UNIX_EPOCH};
 
 use parking_lot::Mutex;
+use rustix::time::{ClockId, clock_gettime};
 use tokio::sync::watch;
 use trunkline_model::vocabulary::{Millis, Timestamp};
+
+pub use self::agreed::AgreedTime;
+use self::agreed::Agreement;
+
+/// How far a clock may differ from agent-state's. A process further ahead would record future times, and its deadlines would be
+/// longer than those of other processes.
+pub const SKEW_MAX: Millis = Millis(5_000);
+
+/// How often a task that waits for the [`AgreedTime`] looks for it.
+const AGREEMENT_CHECKED_EVERY: Duration = Duration::from_millis(200);
 
 /// The longest a sleeper trusts the monotonic clock before it looks at the wall clock again, so that a wall clock that
 /// was set forward is noticed.
@@ -36,8 +52,20 @@ pub struct Clock(Source);
 
 #[derive(Clone)]
 enum Source {
-    System(Arc<Mutex<Steady>>, Millis),
+    System(Arc<SystemClock>),
     Manual(Arc<watch::Sender<Timestamp>>),
+}
+
+struct SystemClock {
+    offset: Millis,
+    steady: Mutex<Steady>,
+    agreement: Mutex<Agreement>,
+}
+
+impl SystemClock {
+    fn wall(&self) -> Timestamp {
+        system_now() + self.offset
+    }
 }
 
 /// Moves the time of the [`Clock`] it was made with. For tests.
@@ -53,14 +81,28 @@ impl Clock {
 
     /// The system clock shifted by `offset`, to simulate clock skew.
     pub fn shifted(offset: Millis) -> Self {
-        let steady = Steady { at: system_now() + offset, since: Instant::now() };
-        Self(Source::System(Arc::new(Mutex::new(steady)), offset))
+        Self::of_machine(offset, None, Agreement::default())
     }
 
-    /// A new clock on the same machine, whose readings are not raised by earlier ones.
+    /// The clock of a server process. `last_agreed` is the [`AgreedTime`] of its previous run. A jump of that time by days counts only
+    /// after `jump_wait`.
+    pub fn of_server(offset: Millis, last_agreed: Option<Timestamp>, jump_wait: Duration) -> Self {
+        Self::of_machine(
+            offset,
+            Some(time_suspended()),
+            Agreement::new(last_agreed, Instant::now(), jump_wait),
+        )
+    }
+
+    fn of_machine(offset: Millis, suspended: Option<Millis>, agreement: Agreement) -> Self {
+        let steady = Mutex::new(Steady { at: system_now() + offset, since: Instant::now(), suspended });
+        Self(Source::System(Arc::new(SystemClock { offset, steady, agreement: Mutex::new(agreement) })))
+    }
+
+    /// A new clock on the same machine, whose readings are not raised by earlier ones. It follows every jump ahead.
     pub fn afresh(&self) -> Self {
         match &self.0 {
-            Source::System(_, offset) => Self::shifted(*offset),
+            Source::System(it) => Self::shifted(it.offset),
             Source::Manual(_) => self.clone(),
         }
     }
@@ -80,23 +122,51 @@ impl Clock {
     /// The wall time, in ms since the Unix epoch; negative before it.
     pub fn now(&self) -> Timestamp {
         match &self.0 {
-            Source::System(steady, offset) => {
-                let mut steady = steady.lock();
-                steady.tell(system_now() + *offset, Instant::now())
-            }
+            Source::System(it) => it.steady.lock().tell(it.wall(), Instant::now(), time_suspended),
             Source::Manual(time) => *time.borrow(),
         }
+    }
+
+    /// Notes agent-state's time `at` of a lease's grant or renewal, which lasts for `ttl`.
+    pub fn confirm(&self, at: Timestamp, ttl: Millis) {
+        if let Source::System(it) = &self.0 {
+            it.agreement.lock().confirm(at.min(it.wall()), Instant::now(), ttl);
+        }
+    }
+
+    /// `None` while this process holds no lease. A manual clock is the whole cluster's, and needs none.
+    pub fn agreed(&self) -> Option<AgreedTime> {
+        match &self.0 {
+            Source::System(it) => it.agreement.lock().time(Instant::now()),
+            Source::Manual(time) => Some(AgreedTime::of_manual_clock(*time.borrow())),
+        }
+    }
+
+    /// Waits until this process holds a lease. Cancel-safe.
+    pub async fn until_agreed(&self) -> AgreedTime {
+        loop {
+            match self.agreed() {
+                Some(agreed) => return agreed,
+                None => tokio::time::sleep(AGREEMENT_CHECKED_EVERY).await,
+            }
+        }
+    }
+
+    /// The jump of the cluster's time that the [`AgreedTime`] does not follow yet.
+    pub fn pending_jump(&self) -> Option<Millis> {
+        let Source::System(it) = &self.0 else { return None };
+        it.agreement.lock().pending_jump()
     }
 
     /// From now on returns no time before `at`, which a peer that this clock must not lag has already seen. Returns how far the
     /// reported time moved forward. A manual clock ignores this.
     pub fn not_before(&self, at: Timestamp) -> Millis {
-        let Source::System(steady, offset) = &self.0 else { return Millis::ZERO };
-        let mut steady = steady.lock();
+        let Source::System(it) = &self.0 else { return Millis::ZERO };
+        let mut steady = it.steady.lock();
         let now = Instant::now();
-        let behind = at.since(steady.tell(system_now() + *offset, now)).max(Millis::ZERO);
+        let behind = at.since(steady.tell(it.wall(), now, time_suspended)).max(Millis::ZERO);
         if behind > Millis::ZERO {
-            *steady = Steady { at, since: now };
+            (steady.at, steady.since) = (at, now);
         }
         behind
     }
@@ -149,24 +219,48 @@ impl ManualClock {
 struct Steady {
     at: Timestamp,
     since: Instant,
+    /// For a clock that ignores jumps ahead: how long the machine had been suspended at the last of them.
+    suspended: Option<Millis>,
 }
 
 impl Steady {
-    /// The time to report when the system clock shows `wall`: `wall` itself, unless that would go backwards.
-    fn tell(&mut self, wall: Timestamp, now: Instant) -> Timestamp {
-        let elapsed = now.saturating_duration_since(self.since).as_millis();
-        let elapsed = i64::try_from(elapsed).unwrap_or(i64::MAX);
+    /// The time to report when the system clock shows `wall`: `wall` itself, unless that would go backwards or jump ahead.
+    fn tell(&mut self, wall: Timestamp, now: Instant, time_suspended: fn() -> Millis) -> Timestamp {
+        let elapsed = millis(now.saturating_duration_since(self.since));
         let earliest = self.at + Millis(elapsed - elapsed / CATCH_UP_PARTS);
         if wall < earliest {
             return earliest;
         }
-        *self = Self { at: wall, since: now };
+        let mut expected = self.at + Millis(elapsed);
+        if let Some(before) = self.suspended.as_mut().filter(|_| wall.since(expected) > SKEW_MAX) {
+            // A suspend is no jump: a lease must be found lapsed after it.
+            let slept = time_suspended() - *before;
+            if slept > Millis::from_secs(1) {
+                (expected, *before) = (expected + slept, *before + slept);
+            }
+            if wall.since(expected) > SKEW_MAX {
+                // Not `now`, which would lose a fraction of a millisecond at each reading.
+                self.since += Duration::from_millis(elapsed.unsigned_abs());
+                self.at = expected;
+                return expected;
+            }
+        }
+        (self.at, self.since) = (wall, now);
         wall
     }
 }
 
+/// How long the machine has been suspended since its start.
+fn time_suspended() -> Millis {
+    let read = |id| millis(clock_gettime(id).try_into().unwrap_or_default());
+    Millis(read(ClockId::Boottime) - read(ClockId::Monotonic))
+}
+
+fn millis(span: Duration) -> i64 {
+    i64::try_from(span.as_millis()).unwrap_or(i64::MAX)
+}
+
 fn system_now() -> Timestamp {
-    let millis = |span: Duration| i64::try_from(span.as_millis()).unwrap_or(i64::MAX);
     match SystemTime::now().duration_since(UNIX_EPOCH) {
         Ok(since) => Timestamp(millis(since)),
         Err(before) => Timestamp(-millis(before.duration())),
@@ -178,6 +272,8 @@ mod tests {
     use futures::FutureExt;
 
     use super::*;
+
+    const AWAKE: fn() -> Millis = || Millis::ZERO;
 
     #[tokio::test]
     async fn a_sleeper_wakes_when_its_time_has_come_and_never_without_one() {
@@ -205,23 +301,50 @@ mod tests {
         let start = Instant::now();
         let after = |ms| start + Duration::from_millis(ms);
         let hour = 3_600_000;
-        let mut steady = Steady { at: Timestamp(hour), since: start };
-        assert_eq!(steady.tell(Timestamp(hour + 1_000), after(1_000)), Timestamp(hour + 1_000));
+        let mut steady = Steady { at: Timestamp(hour), since: start, suspended: None };
+        assert_eq!(steady.tell(Timestamp(hour + 1_000), after(1_000), AWAKE), Timestamp(hour + 1_000));
         // Set back an hour: what was due in a second is due in a second.
-        assert_eq!(steady.tell(Timestamp(2_000), after(2_000)), Timestamp(hour + 1_985));
+        assert_eq!(steady.tell(Timestamp(2_000), after(2_000), AWAKE), Timestamp(hour + 1_985));
         let mut last = Timestamp(hour + 1_985);
         for ms in (3_000..65 * 3_600_000).step_by(600_000) {
-            let told = steady.tell(Timestamp(i64::try_from(ms).unwrap()), after(ms));
+            let told = steady.tell(Timestamp(i64::try_from(ms).unwrap()), after(ms), AWAKE);
             assert!(told > last, "it never goes back");
             last = told;
         }
         assert_eq!(
-            steady.tell(Timestamp(65 * hour), after(65 * 3_600_000)),
+            steady.tell(Timestamp(65 * hour), after(65 * 3_600_000), AWAKE),
             Timestamp(65 * hour),
             "met again"
         );
         // Set forward: at once.
-        assert_eq!(steady.tell(Timestamp(99 * hour), after(65 * 3_600_001)), Timestamp(99 * hour));
+        assert_eq!(steady.tell(Timestamp(99 * hour), after(65 * 3_600_001), AWAKE), Timestamp(99 * hour));
+    }
+
+    #[test]
+    fn a_servers_clock_follows_a_suspend_and_no_jump_ahead() {
+        let (start, year) = (Instant::now(), 365 * Millis::DAY.0);
+        let mut steady = Steady { at: Timestamp(0), since: start, suspended: Some(Millis::ZERO) };
+        let mut tell = |wall, micros, suspended| {
+            steady.tell(Timestamp(wall), start + Duration::from_micros(micros), suspended).0
+        };
+        assert_eq!(tell(4_000, 1_000_000, AWAKE), 4_000, "a small step");
+        let readings = (1..=100_000).map(|count| tell(year, 1_000_000 + count * 600, AWAKE));
+        assert_eq!(readings.last(), Some(64_000));
+        assert_eq!(tell(63_900, 61_000_000, AWAKE), 64_000, "corrected, and it does not go back");
+        assert_eq!(tell(665_000, 62_000_000, || Millis(600_000)), 665_000);
+        assert_eq!(tell(1_266_000, 63_000_000, || Millis(600_000)), 666_000, "the suspend counts once");
+    }
+
+    #[test]
+    fn the_agreed_time_needs_a_lease_and_is_ahead_of_neither_agent_state_nor_the_machine() {
+        let (right, year, ttl) = (Clock::system(), Millis(365 * Millis::DAY.0), Millis::DAY);
+        let (ahead, now) = (Clock::shifted(year), right.now());
+        assert_eq!(ahead.agreed(), None);
+        ahead.confirm(now, ttl);
+        assert_eq!(ahead.agreed().map(AgreedTime::get), Some(now));
+        right.not_before(now + year);
+        right.confirm(now + year, ttl);
+        assert!(right.agreed().unwrap().get() <= right.afresh().now());
     }
 
     #[test]

@@ -183,6 +183,15 @@ groups:
     expr: trunkline_process_disk_state == 2
     labels: {severity: critical}
     annotations: {summary: "The disk of {{ $labels.pod }} is full: a media node refuses new calls"}
+  - alert: TrunklineClockWrong
+    expr: abs(trunkline_process_clock_offset_seconds) > 5
+    for: 1m
+    labels: {severity: critical}
+    annotations: {summary: "The clock of {{ $labels.pod }} differs from the cluster's time by {{ $value | humanizeDuration }}"}
+  - alert: TrunklineClockJumped
+    expr: max by (namespace) (trunkline_process_clock_jump_seconds) > 0
+    labels: {severity: critical}
+    annotations: {summary: "The time in {{ $labels.namespace }} has jumped ahead by {{ $value | humanizeDuration }}: check it before retention follows"}
   - alert: TrunklineCertificateExpiring
     expr: min by (namespace, job, certificate) (trunkline_tls_certificate_expiry_timestamp_seconds) - time() < 14 * 86400
     for: 10m

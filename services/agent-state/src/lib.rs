@@ -138,7 +138,8 @@ async fn replicate(
     let (segment_bytes, minted) = (config.wal_segment_bytes, platform.mint.random());
     let store = tokio::task::spawn_blocking(move || Store::open(&dir, segment_bytes, minted)).await??;
     let failure = store.failure.clone();
-    let clocks = Clocks::new(platform.clock.clone(), afresh, Millis(config.clock_skew_ms_max.cast_signed()));
+    // The process's clock ignores a jump ahead, which the voters must judge.
+    let clocks = Clocks::new(platform.clock.afresh(), afresh, Millis(config.clock_skew_ms_max.cast_signed()));
     let standalone = platform.standalone.holds().then(|| platform.node_id.clone());
     let consensus = Consensus::start(&config, store, clocks, standalone).await?;
     tracing::info!(node_id = consensus.node_id(), address = config.advertise, "agent-state replica runs");

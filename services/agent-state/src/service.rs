@@ -451,6 +451,7 @@ impl AgentStateService for Service {
             raft_index: view.last_applied.map_or(0, |log_id| log_id.index),
             stale,
             known_at_ms: state.now.0,
+            now_ms: self.consensus.stamp().map_or(0, |now| now.max(state.now).0),
         };
         Ok(naming(other, answer))
     }

@@ -8,6 +8,7 @@ use std::time::Duration;
 use futures::future::try_join_all;
 use trunkline_channels_rules::{Index, ThreadRecord};
 use trunkline_model::vocabulary::{CompanyId, ContactId, CustomerId, ThreadId, Timestamp};
+use trunkline_runtime::clock::AgreedTime;
 use trunkline_runtime::id_generator::time_of;
 use trunkline_runtime::telemetry::names;
 use trunkline_runtime_keys::{Erasure, FinishedMark};
@@ -24,11 +25,11 @@ const CHECK_EVERY: Duration = Duration::from_secs(60);
 pub(crate) async fn maintain(port: Port) {
     let mut cleaned = BTreeSet::new();
     loop {
-        if let Err(error) = Box::pin(apply_retention(&port)).await {
+        let agreed = port.platform().clock.until_agreed().await;
+        if let Err(error) = Box::pin(apply_retention(&port, agreed)).await {
             tracing::warn!(cell = %port.cell(), %error, "could not erase threads; it is tried again");
         }
-        let now = port.platform().clock.now();
-        if let Err(error) = Box::pin(lost_threads::destroy_due(&port, now, &mut cleaned)).await {
+        if let Err(error) = Box::pin(lost_threads::destroy_due(&port, agreed, &mut cleaned)).await {
             tracing::warn!(cell = %port.cell(), %error, "could not destroy lost threads; it is tried again");
         }
         tokio::time::sleep(CHECK_EVERY).await;
@@ -138,12 +139,12 @@ async fn delete_named(port: &Port, company_id: &CompanyId, erasure: &Erasure) ->
     Ok(())
 }
 
-async fn apply_retention(port: &Port) -> Result<(), PortError> {
+async fn apply_retention(port: &Port, agreed: AgreedTime) -> Result<(), PortError> {
     purge(port).await?;
     let due: Vec<(CompanyId, Timestamp)> = port.moves(|moves| {
         let companies = moves.directory.last_companies(moves.now).filter(|it| moves.serves(&it.company_id));
         companies
-            .filter_map(|it| Some((it.company_id.clone(), it.personal_data_kept_from(moves.now)?)))
+            .filter_map(|it| Some((it.company_id.clone(), it.personal_data_kept_from(agreed.get())?)))
             .collect()
     })?;
     for (company_id, before) in due {

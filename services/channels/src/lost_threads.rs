@@ -4,6 +4,7 @@ use std::collections::BTreeSet;
 
 use trunkline_model::facts::Company;
 use trunkline_model::vocabulary::{CompanyId, CustomerId, LogName, Millis, Timestamp};
+use trunkline_runtime::clock::AgreedTime;
 use trunkline_runtime::id_generator::time_of;
 use trunkline_runtime_log::history::Recovery;
 
@@ -22,13 +23,13 @@ fn recovery(port: &Port) -> Option<&Recovery> {
 /// again. `cleaned` has the companies of which this tenure has deleted the erased addresses, which have no grace period.
 pub(crate) async fn destroy_due(
     port: &Port,
-    now: Timestamp,
+    agreed: AgreedTime,
     cleaned: &mut BTreeSet<CompanyId>,
 ) -> Result<(), PortError> {
     let Some(recovery) = recovery(port) else { return Ok(()) };
     let mut companies: Vec<(CompanyId, bool)> = port.moves(|moves| {
-        let here = moves.directory.last_companies(now).filter(|it| moves.serves(&it.company_id));
-        here.map(|it| (it.company_id.clone(), is_due(it, recovery, now))).collect()
+        let here = moves.directory.last_companies(moves.now).filter(|it| moves.serves(&it.company_id));
+        here.map(|it| (it.company_id.clone(), is_due(it, recovery, agreed.get()))).collect()
     })?;
     port.read(|index| companies.retain(|(it, _)| !index.is_swept(it, Timestamp(recovery.at_ms))))?;
     for (company_id, due) in companies {

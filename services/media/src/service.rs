@@ -247,7 +247,13 @@ impl Media {
             followers.spawn_endless("media sites", sites::watch(Arc::clone(&node)));
             let recordings = node.platform.health.component("media/recordings");
             let known = Arc::clone(&node);
-            let retention = move || store::first_kept_days(&known.directory.read(), known.now());
+            let retention = move || {
+                let node = Arc::clone(&known);
+                async move {
+                    let agreed = node.platform.clock.until_agreed().await;
+                    store::first_kept_days(&node.directory.read(), node.now(), agreed)
+                }
+            };
             let maintained = store::maintain(node.recordings.clone(), recordings, retention);
             followers.spawn_endless("media recordings", maintained);
             let campaigns =

@@ -18,6 +18,7 @@ use trunkline_runtime_host::projection::{ProjectionHost, SharedState};
 use trunkline_runtime_host::sources::Input;
 
 use crate::store::{RetentionDays, day_of};
+use trunkline_runtime::clock::AgreedTime;
 
 /// One version of all definitions. Cheap to clone; the fold copies only a part that it changes while a request uses it.
 #[derive(Clone, Default)]
@@ -78,12 +79,13 @@ impl Configuration {
         unnamed.then(|| self.agent_numbers.clone())
     }
 
-    /// Each company's retention limits. A removed company keeps its last limits.
-    pub fn kept(&self, now: Timestamp) -> Vec<(CompanyId, RetentionDays)> {
-        let since = |days: u32| (days > 0).then(|| day_of(now) - i32::try_from(days).unwrap_or(i32::MAX));
+    /// Each company's retention limits, by its definition at `now`. A removed company keeps its last limits.
+    pub fn kept(&self, now: Timestamp, agreed: AgreedTime) -> Vec<(CompanyId, RetentionDays)> {
+        let since =
+            |days: u32| (days > 0).then(|| day_of(agreed.get()) - i32::try_from(days).unwrap_or(i32::MAX));
         let kept = |company: &Company| {
             let (callers_since, contacts_since) =
-                (company.personal_data_kept_from(now).map(day_of), since(company.contact_day_count));
+                (company.personal_data_kept_from(agreed.get()).map(day_of), since(company.contact_day_count));
             (company.company_id.clone(), RetentionDays { callers_since, contacts_since })
         };
         self.directory

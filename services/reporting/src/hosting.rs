@@ -8,6 +8,7 @@ use std::time::{Duration, Instant};
 
 use parking_lot::Mutex;
 use trunkline_model::vocabulary::{Cell, Timestamp};
+use trunkline_runtime::clock::AgreedTime;
 use trunkline_runtime::error_chain;
 use trunkline_runtime::files::rename_into_place;
 use trunkline_runtime::health::{Component, Health};
@@ -132,8 +133,8 @@ pub(crate) struct ActiveStore {
     catch_up: CatchUp,
     /// `None` during a switch.
     folds: Option<Folds>,
-    /// When retention was applied last, and how many erasures with it.
-    retention_applied: Option<(Instant, usize)>,
+    /// When retention was applied last, how many erasures with it, and whether the process had the agreed time.
+    retention_applied: Option<(Instant, (usize, bool))>,
     /// The records of the stores that it has replaced.
     replaced_count: u64,
 }
@@ -153,8 +154,10 @@ impl HostedReports {
         self.active.lock().catch_up.clone()
     }
 
-    async fn apply_retention(&self) -> Result<(), DatabaseError> {
-        let mut companies = self.configuration.get().kept(self.platform.clock.now());
+    /// Applies the recorded erasures, and retention if the process has the `agreed` time.
+    async fn apply_retention(&self, agreed: Option<AgreedTime>) -> Result<(), DatabaseError> {
+        let kept = |agreed| self.configuration.get().kept(self.platform.clock.now(), agreed);
+        let mut companies = agreed.map(kept).unwrap_or_default();
         for erasure in self.platform.keys.erasures() {
             if let Some(company_id) = erasure.company_id.parse().ok().filter(|_| erasure.everyone) {
                 let callers_since = Some(day_of(Timestamp(erasure.erased_at_ms)));
@@ -209,14 +212,14 @@ impl DatabaseService for HostedReports {
         if !self.configuration.is_current() || self.catch_up().progress().is_some() {
             return;
         }
-        let erasure_count = self.platform.keys.erasures().len();
-        let applied =
-            |(at, count): (Instant, usize)| at.elapsed() < RETENTION_EVERY && count == erasure_count;
+        let agreed = self.platform.clock.agreed();
+        let inputs = (self.platform.keys.erasures().len(), agreed.is_some());
+        let applied = |(at, then): (Instant, _)| at.elapsed() < RETENTION_EVERY && then == inputs;
         if self.active.lock().retention_applied.is_some_and(applied) {
             return;
         }
-        self.active.lock().retention_applied = Some((Instant::now(), erasure_count));
-        if let Err(error) = self.apply_retention().await {
+        self.active.lock().retention_applied = Some((Instant::now(), inputs));
+        if let Err(error) = self.apply_retention(agreed).await {
             tracing::warn!(
                 reason = error_chain(&error),
                 "what companies no longer keep is not forgotten yet"

@@ -104,6 +104,8 @@ pub(crate) struct ProcessSection {
     pub keyless_networks: Vec<String>,
     /// Added to the machine's time, in ms: for rehearsals of a clock that is wrong.
     pub clock_offset_ms: i64,
+    /// When the cluster's time has jumped by more than four days, retention goes by the earlier time until the process has run this long, in ms.
+    pub clock_jump_wait_ms: u64,
     /// The process warns while the disk of its data directory has fewer free bytes, and less than a tenth of its size.
     pub disk_low_bytes: u64,
     /// New calls are refused while that disk has fewer free bytes, and less than a fiftieth of its size.
@@ -120,6 +122,7 @@ impl Default for ProcessSection {
             standby_count: 1,
             keyless_networks: Vec::new(),
             clock_offset_ms: 0,
+            clock_jump_wait_ms: 86_400_000,
             disk_low_bytes: 1 << 30,
             disk_full_bytes: 128 << 20,
         }

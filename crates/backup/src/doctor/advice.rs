@@ -231,6 +231,10 @@ impl Steps {
             ));
         } else if found.process.as_ref().is_some_and(|it| !it.reasons.is_empty()) {
             self.say("Wait if the process has just started. Otherwise look its reasons up under Readiness, in docs/operate/cluster.md.");
+        } else if found.process.as_ref().is_some_and(|it| it.remarks.contains_key("clock")) {
+            self.say(
+                "Check the machine's clock, and look the remark up under Clocks, in docs/operate/cluster.md.",
+            );
         }
     }
 
@@ -301,10 +305,14 @@ mod tests {
     #[test]
     fn each_fault_has_its_commands_in_order_and_a_store_that_is_away_has_none() {
         type Change = fn(&mut Findings);
-        let rows: [(Change, &[&str]); 16] = [
+        let rows: [(Change, &[&str]); 17] = [
             (
                 |it| (it.log, it.on_kafka) = (LogState::Older("backup"), false),
                 &["recover", "recover --only keys"],
+            ),
+            (
+                |it| it.process.get_or_insert_default().remarks = [("clock".into(), "ahead".into())].into(),
+                &[],
             ),
             (|it| it.process.get_or_insert_default().reasons = [("log".into(), "a gap".into())].into(), &[]),
             (

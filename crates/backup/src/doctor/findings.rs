@@ -197,7 +197,10 @@ impl LogState {
 impl Readiness {
     fn describe(&self) -> (Verdict, String) {
         let Some((component, reason)) = self.reasons.first_key_value() else {
-            return (Sound, "it is ready".to_owned());
+            return match self.remarks.get("clock") {
+                Some(remark) => (Fault, remark.clone()),
+                None => (Sound, "it is ready".to_owned()),
+            };
         };
         (
             Fault,

@@ -4,7 +4,7 @@ use tonic::{Code, Status};
 use trunkline_agent_state_api::v1::RenewLeaseRequest;
 use trunkline_model::vocabulary::{Millis, Timestamp};
 
-use super::{ExpiryPolicy, Standalone, Tenure, ahead, call_time_max};
+use super::{ExpiryPolicy, Standalone, Tenure, ahead, call_time_max, judged_time};
 use crate::agent_state_client::AgentStateClient;
 
 /// Renewals fall on multiples of this wall time, so that those of all leases share one Raft entry and one sync.
@@ -39,7 +39,7 @@ impl LeaseRenewer {
                 until = sent_at + ttl;
                 self.tenure.prolong(until);
             }
-            let client = self.client.with_time_max(call_time_max(ttl));
+            let (client, judged_at) = (self.client.with_time_max(call_time_max(ttl)), judged_time(clock));
             let answer = tokio::select! {
                 biased;
                 () = clock.sleep_until(over_at(until)) => return self.tenure.end(Some("it ran out unrenewed")),
@@ -48,7 +48,7 @@ impl LeaseRenewer {
             match answer {
                 Ok(renewed) => {
                     self.tenure.learn_feature_level(renewed.feature_level);
-                    if let Some(by) = ahead(sent_at, renewed.expires_at_ms, ttl) {
+                    if let Some(by) = ahead(judged_at, renewed.expires_at_ms, ttl) {
                         // The clock was set forward, so this renewal does not extend the tenure.
                         tracing::warn!(
                             resource = self.request.resource,
@@ -59,6 +59,7 @@ impl LeaseRenewer {
                         continue;
                     }
                     let moved = clock.not_before(Timestamp(renewed.expires_at_ms) - ttl);
+                    clock.confirm(Timestamp(renewed.expires_at_ms) - ttl, ttl);
                     until = sent_at + moved + ttl;
                     if !self.tenure.prolong(until) {
                         return;

@@ -420,3 +420,19 @@ fn an_exhaustion_without_a_reason_of_ours_is_nobody_s_decision() {
     assert!(undecided(&Status::resource_exhausted("h2 protocol error")));
     assert!(!undecided(&status_of(RejectionKind::ResourceExhausted, "TOO_MANY_WISHES", "at most 256")));
 }
+
+#[tokio::test]
+async fn only_a_granted_lease_gives_a_process_the_agreed_time() {
+    let scene = Scene::new();
+    let (client, holder, ttl) = (&scene.client, &scene.node, Millis::DAY);
+    // The fake's time stands still, so it is set a day ahead.
+    scene.fake.state().expires_at_ms = (Clock::system().now() + Millis::DAY + ttl).0;
+    let (standalone, doubt) = (&Standalone::default(), ExpiryPolicy::Ends);
+    for (day_count, granted) in [(365, false), (0, true)] {
+        let clock = &Clock::shifted(Millis(day_count * Millis::DAY.0));
+        let candidate =
+            Candidate { client, clock, resource: "billing/0", holder, address: "", ttl, standalone, doubt };
+        let lease = candidate.ask().await;
+        assert_eq!((lease.is_ok(), clock.agreed().is_some()), (granted, granted));
+    }
+}

@@ -84,6 +84,8 @@ metrics! {
     DISK_FREE "trunkline.process.disk.free_bytes" "Free bytes on the file system of the data directory.";
     DISK_SIZE "trunkline.process.disk.size_bytes" "The size of that file system.";
     DISK_STATE "trunkline.process.disk.state" "0 while that file system has room, 1 while it is low on space, 2 while it is full.";
+    CLOCK_OFFSET "trunkline.process.clock.offset_seconds" "How far the machine's clock is ahead of the cluster's time; negative when it is behind.";
+    CLOCK_JUMP "trunkline.process.clock.jump_seconds" "A jump of the cluster's time that retention does not follow yet; 0 without one.";
     // hosts
     OWNER_RESTARTS "trunkline.host.owner.restarts" "Times an owner began again from its lease, by resource kind and reason.";
     CELLS_OWNED "trunkline.host.cells.owned" "Cells that this process owns, by resource kind.";

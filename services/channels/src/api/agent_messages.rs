@@ -108,7 +108,8 @@ mod tests {
         channels.send_agent_message(Request::new(message)).await.unwrap();
         let ((port, anna), now) = (channels.of_recipient("agt_anna").unwrap(), cluster.platform.clock.now());
         assert!(is_sealed(&port.read(|it| it.agent_messages(&anna, now)).unwrap()[0].text));
-        cluster.platform.keys.expire(None, now + Millis::from_secs(2 * 86_400), &[]).await.unwrap();
+        let (later, _) = trunkline_runtime::clock::Clock::manual(now + Millis::from_secs(2 * 86_400));
+        cluster.platform.keys.expire(None, later.agreed().unwrap(), &[]).await.unwrap();
         assert_eq!(texts().await, [""]);
     }
 }

@@ -7,6 +7,7 @@ use std::time::Duration;
 
 use trunkline_channels_rules::search::split_entry_id;
 use trunkline_model::vocabulary::CompanyId;
+use trunkline_runtime::clock::AgreedTime;
 use trunkline_runtime_host::cell_host::Cells;
 use trunkline_runtime_host::cell_host::request::blocking;
 use trunkline_runtime_keys::{Erasure, FinishedMark};
@@ -32,7 +33,7 @@ fn erase(context: &Context, erasure: &Erasure) -> io::Result<()> {
     let Ok(company_id) = CompanyId::parse(&erasure.company_id) else { return Ok(()) };
     let index = &context.search_index;
     if erasure.everyone {
-        index.remove_days(&company_id, erasure.erased_at_ms.max(erasure.ids_until_ms) + 1)?;
+        index.erase_days(&company_id, erasure.erased_at_ms.max(erasure.ids_until_ms) + 1)?;
     }
     let named = erasure.threads.iter().chain(erasure.messages.keys());
     let (days, thread_ids): (BTreeSet<_>, BTreeSet<_>) = named.map(|it| (day_of(it), it.as_bytes())).unzip();
@@ -44,22 +45,27 @@ fn erase(context: &Context, erasure: &Erasure) -> io::Result<()> {
 async fn apply_retention(cells: &Cells<Context>) {
     loop {
         tokio::time::sleep(RETENTION_INTERVAL).await;
-        let cells = cells.clone();
-        if let Err(status) = blocking(move || Ok(expire(&cells)?)).await {
+        let (agreed, cells) = (cells.context().platform.clock.until_agreed().await, cells.clone());
+        if let Err(status) = blocking(move || Ok(expire(&cells, agreed)?)).await {
             tracing::warn!(reason = status.message(), "could not remove expired threads from the index");
         }
     }
 }
 
 /// An owner's indexer removes each thread as it expires. Any other process cannot tell which old threads are still in use.
-fn expire(cells: &Cells<Context>) -> io::Result<()> {
+fn expire(cells: &Cells<Context>, agreed: AgreedTime) -> io::Result<()> {
     let limits: Vec<_> = cells.context().with_directory(|directory, now| {
         let companies = directory.last_companies(now);
         companies
-            .filter_map(|it| Some((it.cell, it.company_id.clone(), it.personal_data_kept_from(now)?)))
+            .filter_map(|it| {
+                Some((
+                    it.cell,
+                    it.company_id.clone(),
+                    agreed.back_to(it.personal_data_kept_from(agreed.get())?),
+                ))
+            })
             .collect()
     });
     let mut of_others = limits.iter().filter(|(cell, ..)| cells.port(*cell).is_err());
-    of_others
-        .try_for_each(|(_, company_id, first)| cells.context().search_index.remove_days(company_id, first.0))
+    of_others.try_for_each(|(_, company_id, first)| cells.context().search_index.expire(company_id, *first))
 }

@@ -15,8 +15,10 @@ use tokio::sync::Notify;
 use tokio_util::sync::CancellationToken;
 use tracing::{info, warn};
 use trunkline_directory_rules::Directory;
+use trunkline_model::facts::Company;
 use trunkline_model::stores::{RecordingPath, VOICEMAIL, beside};
 use trunkline_model::vocabulary::{CompanyId, ContactId, Millis, Timestamp};
+use trunkline_runtime::clock::AgreedTime;
 use trunkline_runtime::config::Secret;
 use trunkline_runtime::health::Component;
 use trunkline_runtime::id_generator::{CAMPAIGN_CONTACT, contact_prefixes, time_of};
@@ -469,12 +471,12 @@ impl Drop for RecordingWriter {
     }
 }
 
-/// Uploads finished recordings, and deletes those before each company's day in `first_kept_days`. Never returns. `component`
-/// says whether uploads fail.
-pub(crate) async fn maintain(
+/// Uploads finished recordings, and deletes those before each company's day in `first_kept_days`, which waits for a lease. Never
+/// returns. `component` says whether uploads fail.
+pub(crate) async fn maintain<F: Future<Output = Vec<(CompanyId, AgreedTime)>>>(
     store: RecordingStore,
     component: Component,
-    first_kept_days: impl Fn() -> Vec<(CompanyId, Timestamp)>,
+    first_kept_days: impl Fn() -> F,
 ) {
     component.ready();
     let uploads = async {
@@ -494,7 +496,8 @@ pub(crate) async fn maintain(
     // Beside the uploads, which must not wait for a long deletion.
     let deletions = async {
         loop {
-            for (company_id, before) in first_kept_days() {
+            for (company_id, before) in first_kept_days().await {
+                let before = before.get();
                 match store.delete_before(&company_id, before).await {
                     Ok(0) => {}
                     Ok(count) => {
@@ -513,9 +516,13 @@ pub(crate) async fn maintain(
 }
 
 /// The first day whose recordings are kept, of each company that limits them. A removed company keeps its last limit.
-pub(crate) fn first_kept_days(directory: &Directory, now: Timestamp) -> Vec<(CompanyId, Timestamp)> {
-    let companies = directory.last_companies(now);
-    companies.filter_map(|it| Some((it.company_id.clone(), it.recordings_kept_from(now)?))).collect()
+pub(crate) fn first_kept_days(
+    directory: &Directory,
+    now: Timestamp,
+    agreed: AgreedTime,
+) -> Vec<(CompanyId, AgreedTime)> {
+    let first_kept = |it: &Company| Some(agreed.back_to(it.recordings_kept_from(agreed.get())?));
+    directory.last_companies(now).filter_map(|it| Some((it.company_id.clone(), first_kept(it)?))).collect()
 }
 
 /// The day after the contacts of the tests, in 2016.

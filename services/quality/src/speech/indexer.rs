@@ -16,6 +16,7 @@ use trunkline_model::kernel::rows::{Order, Rows, between, read};
 use trunkline_model::vocabulary::{CompanyId, Timestamp};
 use trunkline_quality_api::v1::Transcript;
 use trunkline_quality_rules::speech::{RecordingKey, SpeechResult, each_result, transcripts};
+use trunkline_runtime::clock::AgreedTime;
 use trunkline_runtime::id_generator::{contact_prefixes, time_of};
 use trunkline_runtime_keys::{Erasure, FinishedMark};
 use trunkline_search::{Codes, entry};
@@ -218,8 +219,8 @@ async fn apply_retention(context: &Arc<Context>) {
     loop {
         let mut pause = DIRECTORY_INTERVAL;
         if context.directory_health.is_ready() {
-            let context = Arc::clone(context);
-            if let Err(status) = blocking(move || expire(&context).map_err(Status::from)).await {
+            let (agreed, context) = (context.platform.clock.until_agreed().await, Arc::clone(context));
+            if let Err(status) = blocking(move || expire(&context, agreed).map_err(Status::from)).await {
                 tracing::warn!(
                     reason = status.message(),
                     "could not remove expired transcripts from the index"
@@ -244,13 +245,17 @@ fn erase(context: &Context, erasure: &Erasure) -> io::Result<()> {
     })
 }
 
-fn expire(context: &Context) -> io::Result<()> {
+fn expire(context: &Context, agreed: AgreedTime) -> io::Result<()> {
     // Releases put campaigns' calls into day 0. A search adds them to their own days.
     let limits: Vec<_> = context.with_directory(|directory, now| {
         directory
             .last_companies(now)
-            .map(|it| (it.company_id.clone(), it.recordings_kept_from(now).unwrap_or(Timestamp(DAY_MS))))
+            .map(|it| {
+                (it.company_id.clone(), it.recordings_kept_from(agreed.get()).unwrap_or(Timestamp(DAY_MS)))
+            })
             .collect()
     });
-    limits.iter().try_for_each(|(company_id, first)| context.speech.index.remove_days(company_id, first.0))
+    limits
+        .iter()
+        .try_for_each(|(company_id, first)| context.speech.index.expire(company_id, agreed.back_to(*first)))
 }

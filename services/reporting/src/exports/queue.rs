@@ -11,7 +11,7 @@ use parking_lot::{Mutex, MutexGuard};
 use tokio::sync::Notify;
 use trunkline_exports::{Failure, Written};
 use trunkline_model::vocabulary::{ExportId, ScheduleId, Timestamp};
-use trunkline_runtime::clock::Clock;
+use trunkline_runtime::clock::{AgreedTime, Clock};
 use trunkline_runtime::id_generator::IdGenerator;
 use trunkline_runtime_keys::Erasure;
 
@@ -24,6 +24,8 @@ const ERASURE_KNOWN_MS: i64 = 10_000;
 const WAITING_COUNT_MAX: usize = 10;
 /// The most retained exports per company; beyond that the oldest is deleted.
 const KEPT_COUNT_MAX: usize = 500;
+/// The pause while the agreed time is not known, or is behind an expiry.
+const AGREEMENT_PAUSE_MS: i64 = 1_000;
 const SCHEDULE_COUNT_MAX: usize = 50;
 const DELIVERING_COUNT_MAX: usize = 4;
 
@@ -295,9 +297,14 @@ impl ExportQueue {
     /// Deletes expired exports, creates those that schedules require, and returns what to write and deliver now.
     pub(super) fn due(&self) -> Result<Due, ExportStoreError> {
         let (now, mut state) = (self.clock.now().0, self.state());
-        self.expire(&mut state, now)?;
-        self.ask_for_scheduled(&mut state, now)?;
         let (mut due, mut later) = (Due::default(), Vec::new());
+        // With a wrong clock a schedule would also skip all runs until that time.
+        if let Some(agreed) = self.clock.agreed() {
+            self.expire(&mut state, agreed)?;
+            self.ask_for_scheduled(&mut state, now)?;
+        } else {
+            later.push(now + AGREEMENT_PAUSE_MS);
+        }
         let State { exports, schedules, running, delivering } = &mut *state;
         // Ids are in the order of time.
         for record in exports.values().filter(|it| it.outcome == Outcome::None) {
@@ -326,13 +333,14 @@ impl ExportQueue {
         }
         later.extend(schedules.values().map(|it| it.next_at_ms).filter(|at| *at > now));
         let settled = exports.values().filter(|it| it.settled());
-        later.extend(settled.map(|it| it.finished_at_ms.saturating_add(self.limits.kept_ms)));
+        let expiries = settled.map(|it| self.kept_until(it));
+        later.extend(expiries.map(|at| if at > now { at } else { now + AGREEMENT_PAUSE_MS }));
         due.next_at = later.into_iter().min().map(Timestamp);
         Ok(due)
     }
 
     /// Deletes settled exports that are too old, too many or too large together. Those with pending deliveries stay.
-    fn expire(&self, state: &mut State, now: i64) -> Result<(), ExportStoreError> {
+    fn expire(&self, state: &mut State, agreed: AgreedTime) -> Result<(), ExportStoreError> {
         let mut bytes: u64 = state.exports.values().map(ExportRecord::byte_count).sum();
         let mut counts: BTreeMap<&str, usize> = BTreeMap::new();
         for record in state.exports.values() {
@@ -341,7 +349,7 @@ impl ExportQueue {
         let mut gone = Vec::new();
         for record in state.exports.values().filter(|it| it.settled()) {
             let count = counts.entry(&record.order.company_id).or_default();
-            let old = record.finished_at_ms.saturating_add(self.limits.kept_ms) <= now;
+            let old = self.kept_until(record) <= agreed.get().0;
             if old || *count > KEPT_COUNT_MAX || (bytes > self.limits.kept_bytes && record.byte_count() > 0) {
                 *count -= 1;
                 bytes -= record.byte_count();

@@ -16,6 +16,7 @@ mod values;
 use std::cmp::Reverse;
 use std::collections::BTreeSet;
 use std::sync::Arc;
+use std::time::Duration;
 
 use tonic::{Request, Response, Status};
 use trunkline_channels_api::v1::{EraseCustomerRequest, ExportCustomerRequest, ThreadSummary};
@@ -23,6 +24,7 @@ use trunkline_model::facts::{AuditEntry, Company};
 use trunkline_model::vocabulary::PhoneNumber;
 use trunkline_reporting_api::v1 as api;
 use trunkline_reporting_api::v1::privacy_service_server::PrivacyService;
+use trunkline_runtime::deadline;
 use trunkline_runtime::grpc::{RejectionKind, status_of};
 use trunkline_runtime::id_generator::IdGenerator;
 use trunkline_runtime::paging::{PageSizes, Pager};
@@ -43,6 +45,8 @@ use crate::service::ReportingApi;
 const FOUND_COUNT_MAX: usize = 100;
 const ERASURE_PAGE_SIZES: PageSizes = PageSizes::new(1_000, 1_000);
 const NAMED_COUNT_MAX: usize = 5;
+/// How long an erasure waits for the process to get a lease, as after a start or an election.
+const LEASE_WAIT: Duration = Duration::from_secs(5);
 
 #[derive(Clone)]
 pub(crate) struct PrivacyApi {
@@ -328,6 +332,12 @@ impl PrivacyService for PrivacyApi {
         }
         // Also refuses a cluster without a key store, before anything is erased.
         self.reports.keys.refresh().await?;
+        // An erasure with a time in the future would also cover the contacts until then.
+        if deadline::timeout(LEASE_WAIT, self.reports.clock.until_agreed()).await.is_err() {
+            return Err(Status::unavailable(
+                "nothing was erased: this process has no lease from agent-state",
+            ));
+        }
         let mut erasure = Erasure {
             erasure_id: format!("ers_{}", self.mint.name()),
             company_id: company.company_id.to_string(),

@@ -5,6 +5,7 @@ use std::time::{Duration, Instant};
 use tonic::Status;
 use trunkline_model::vocabulary::{Cell, Millis, Timestamp};
 use trunkline_reporting_api::v1::ListContactsRequest;
+use trunkline_runtime::clock::AgreedTime;
 use trunkline_runtime_keys::FinishedMark;
 
 use super::{PrivacyApi, journal};
@@ -54,9 +55,11 @@ impl PrivacyApi {
             if known_cells.replace(cells.clone()) != Some(cells) {
                 tokio::spawn(self.clone().open_numbers());
             }
-            if retained_at.is_none_or(|at| at.elapsed() >= RETENTION_INTERVAL) {
+            if retained_at.is_none_or(|at| at.elapsed() >= RETENTION_INTERVAL)
+                && let Some(agreed) = self.reports.clock.agreed()
+            {
                 retained_at = Some(Instant::now());
-                if let Err(status) = self.destroy_keys().await {
+                if let Err(status) = self.destroy_keys(agreed).await {
                     tracing::warn!(
                         reason = status.message(),
                         "could not destroy the keys that are no longer kept"
@@ -84,13 +87,13 @@ impl PrivacyApi {
         }
     }
 
-    async fn destroy_keys(&self) -> Result<(), Status> {
+    async fn destroy_keys(&self, agreed: AgreedTime) -> Result<(), Status> {
         let (keys, now) = (&self.reports.keys, self.reports.clock.now());
         for erasure in keys.erasures().iter().filter(|it| now.since(Timestamp(it.erased_at_ms)) < RECENT) {
             keys.complete(erasure).await?;
         }
         let (reports, configuration, mut read) = (&self.reports, self.reports.configuration()?, Ok(()));
-        for (company_id, days) in configuration.kept(now) {
+        for (company_id, days) in configuration.kept(now, agreed) {
             let followed = configuration
                 .directory
                 .last_company(&company_id, now)
@@ -98,12 +101,14 @@ impl PrivacyApi {
             let Some(day) = days.callers_since.filter(|_| followed) else { continue };
             let (first_kept, asked) = (Timestamp(i64::from(day) * DAY_MS), company_id.clone());
             match reports.blocking(move |it| it.retained(&asked, first_kept)).await {
-                Ok(contacts) => keys.expire(Some(&company_id), first_kept, contacts.get_ref()).await?,
+                Ok(contacts) => {
+                    keys.expire(Some(&company_id), agreed.back_to(first_kept), contacts.get_ref()).await?
+                }
                 // A cell that is away holds up only its own companies.
                 Err(status) => read = Err(status),
             }
         }
-        keys.expire(None, now - UNKNOWN_KEPT, &[]).await?;
+        keys.expire(None, agreed.back_to(agreed.get() - UNKNOWN_KEPT), &[]).await?;
         keys.pack_erasures().await?;
         read
     }

@@ -199,6 +199,12 @@ mod tests {
     use super::*;
     use crate::configuration::Configuration;
 
+    /// By a process whose own clock is a year further.
+    fn kept_on_day_nine(configuration: &Configuration) -> Vec<(CompanyId, RetentionDays)> {
+        let (clock, _) = trunkline_runtime::clock::Clock::manual(Timestamp(9 * 86_400_000));
+        configuration.kept(Timestamp(374 * 86_400_000), clock.agreed().unwrap())
+    }
+
     #[test]
     fn the_callers_of_a_removed_company_are_forgotten() {
         let company = Company { personal_day_count: 2, ..samples::company("aurora") };
@@ -213,7 +219,7 @@ mod tests {
         let mut configuration = Configuration::default();
         samples::record(0, 0, facts).facts.iter().for_each(|it| configuration.define(it));
         let kept = RetentionDays { callers_since: Some(7), contacts_since: None };
-        assert_eq!(configuration.kept(Timestamp(9 * 86_400_000)), [(samples::id("cmp_aurora"), kept)]);
+        assert_eq!(kept_on_day_nine(&configuration), [(samples::id("cmp_aurora"), kept)]);
     }
 
     #[test]
@@ -222,6 +228,6 @@ mod tests {
         let facts = [samples::revision(1, 0), DirectoryFact::CompanyDefined(company)];
         let mut configuration = Configuration::default();
         samples::record(0, 0, facts).facts.iter().for_each(|it| configuration.define(it));
-        assert!(configuration.kept(Timestamp(9 * 86_400_000)).is_empty());
+        assert!(kept_on_day_nine(&configuration).is_empty());
     }
 }

@@ -98,6 +98,7 @@ mod tests {
             raft_index: 42,
             stale: true,
             known_at_ms: 90_000,
+            now_ms: 0,
         };
         let table = "resource   holder  epoch  lapses   address\n\
                      billing/0  nod_a      12  overdue\n\

@@ -1,6 +1,7 @@
 //! Runs services in this process, with the archive and its snapshots.
 
 pub(crate) mod archive;
+mod clock;
 pub(crate) mod dev;
 mod disk;
 mod mirror;

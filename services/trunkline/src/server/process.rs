@@ -33,7 +33,7 @@ use trunkline_runtime_stores::{StoreKind, Stores};
 
 use crate::endpoints::Addresses;
 use crate::server::disk::Disk;
-use crate::server::{archive, mirror, setup_link, stores, voter};
+use crate::server::{archive, clock, mirror, setup_link, stores, voter};
 use crate::settings::{Config, EndpointsSection, Service, identify};
 use crate::{Failure, logs};
 
@@ -109,7 +109,11 @@ pub(crate) async fn run(
     identify(&config.tls)?;
     trunkline_runtime::grpc::in_process::enable();
     let offset = Millis(config.process.clock_offset_ms);
-    let clock = Clock::shifted(offset);
+    let clock = Clock::of_server(
+        offset,
+        clock::last_agreed(data),
+        Duration::from_millis(config.process.clock_jump_wait_ms),
+    );
     if offset != Millis::ZERO {
         tracing::warn!(offset_ms = offset.0, "this process rehearses with a clock that is wrong");
     }
@@ -243,6 +247,7 @@ pub(crate) async fn run(
         standalone,
         standby_count: config.process.standby_count,
     };
+    ops_stage.spawn_endless("clock", clock::watch(platform.clone()));
     let (link, backup_status) = (SetupLink::new(&platform.mint), BackupStatus::default());
     let (link_path, link_offers) = (link.path(), link.offers());
     let mut sip = None;

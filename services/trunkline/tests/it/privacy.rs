@@ -338,7 +338,16 @@ fn an_erased_person_is_in_no_log_store_or_trace_and_reports_and_invoices_keep_th
     // The calls are at least 19 days old, so this retention ends them all.
     apply(&cluster, dir.path(), "{ personal: 2d }");
     cluster.stop();
+    // To a single process, the weeks since the calls may be a wrong clock's.
     let cluster = Cluster::start(&data, &[]);
+    until("the remark about the jump", || {
+        let said = cluster.readiness()?.1.to_string();
+        hold(said.contains("days ahead: retention waits"), said)
+    });
+    cluster.equals_replay();
+    assert!(readable(&data).contains(BEN));
+    cluster.stop();
+    let cluster = Cluster::start(&data, &["--set", "process.clock_jump_wait_ms=0"]);
     until("retention to destroy Ben's keys", || hold(!readable(&data).contains(BEN), ()));
     assert_eq!(figures(&cluster), before);
     cluster.stop();

@@ -156,7 +156,8 @@ async fn after_a_restore_the_record_erases_again_and_threads_that_no_log_names_a
     let words = ["diagnosis", "still-open", "after-backup", "lost-thread", BOB];
     let (keys, now) = (&centre.port.platform().keys, centre.port.platform().clock.now());
     for (at, kept) in [(now, true), (now + lost_threads::GRACE_PERIOD, false)] {
-        Box::pin(lost_threads::destroy_due(&centre.port, at, &mut BTreeSet::new())).await.unwrap();
+        let agreed = trunkline_runtime::clock::Clock::manual(at).0.agreed().unwrap();
+        Box::pin(lost_threads::destroy_due(&centre.port, agreed, &mut BTreeSet::new())).await.unwrap();
         assert_eq!(found(&centre.stored().await, words), [true, false, false, kept, false]);
         for kind in ["threads", "customers"] {
             assert_eq!(keys.key_ids(&aurora(), kind).await.unwrap().len(), 1 + usize::from(kept), "{kind}");

@@ -177,6 +177,7 @@ fn the_recordings_of_a_removed_company_expire() {
         [samples::revision(1, 0), DirectoryFact::CompanyDefined(company), samples::revision(2, 1), retired];
     let mut directory = Directory::default();
     samples::record(0, 0, facts).facts.iter().for_each(|it| directory.fold(it));
-    let kept = first_kept_days(&directory, Timestamp(9 * Millis::DAY.0));
-    assert_eq!(kept, [(samples::id("cmp_aurora"), Timestamp(7 * Millis::DAY.0))]);
+    let agreed = trunkline_runtime::clock::Clock::manual(Timestamp(9 * Millis::DAY.0)).0.agreed().unwrap();
+    let kept = first_kept_days(&directory, Timestamp(400 * Millis::DAY.0), agreed);
+    assert_eq!(kept, [(samples::id("cmp_aurora"), agreed.back_to(Timestamp(7 * Millis::DAY.0)))]);
 }
