@@ -15,6 +15,7 @@ use trunkline_model::facts::{
 };
 use trunkline_model::vocabulary::{Cell, Epoch, LogName, Position};
 use trunkline_proto::convert::WireFact;
+pub use trunkline_runtime_log::Mark;
 use trunkline_runtime_log::facts::FactReader;
 use trunkline_runtime_log::{FenceState, LaneState, LogError, Pace, ReadFrom, SharedLog};
 
@@ -105,15 +106,6 @@ impl InputBatch {
     pub fn take(&mut self) -> Vec<Input> {
         std::mem::take(self).inputs
     }
-}
-
-/// How far one partition was read, and the state of its lanes there: all that a reader needs to resume.
-#[derive(Debug, Clone, PartialEq, Eq)]
-pub struct Mark {
-    /// The last record read.
-    pub position: Position,
-    /// The lanes at that record.
-    pub fence: FenceState,
 }
 
 /// How far every partition was read. Saved in one step with the state that was folded up to there.

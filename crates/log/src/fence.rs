@@ -2,7 +2,7 @@
 
 use std::collections::BTreeMap;
 
-use trunkline_model::vocabulary::Epoch;
+use trunkline_model::vocabulary::{Epoch, Position};
 
 use super::Record;
 
@@ -19,6 +19,15 @@ pub struct LaneState {
 #[derive(Debug, Clone, PartialEq, Eq, Default)]
 pub struct FenceState {
     lanes: BTreeMap<String, LaneState>,
+}
+
+/// How far one partition was read, and the state of its lanes there: all that a reader needs to resume.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub struct Mark {
+    /// The last record read.
+    pub position: Position,
+    /// The lanes at that record.
+    pub fence: FenceState,
 }
 
 /// How a reader must treat a record.

@@ -25,10 +25,11 @@ pub mod settings;
 pub mod spool;
 pub mod tail;
 mod ticket;
+pub mod void;
 
 pub use archive::WholeLog;
 pub use embedded::{EmbeddedLog, EmbeddedOptions, OpenError, OpenReport};
-pub use fence::{FenceState, LaneState, Verdict};
+pub use fence::{FenceState, LaneState, Mark, Verdict};
 pub use kafka::{KafkaLog, KafkaOpenError, KafkaOptions};
 #[cfg(feature = "testing")]
 pub use memory::MemoryLog;

@@ -11,7 +11,7 @@ use super::{DecodeError, Field};
 use crate::contacts::v1 as wire;
 
 facts! {
-    ContactFact as contact_fact, body Contacts, schema version 18 by version_of;
+    ContactFact as contact_fact, body Contacts, schema version 19 by version_of;
     ContactArrived { contact_id, company_id, caller, dialled, node_id, sip_call_id, flow_id, directory_revision, forwarded_by }
     ContactDescribed { contact_id, about }
     ContactThreadAssigned { contact_id, thread_id, inbox_id, message_number }
@@ -26,6 +26,11 @@ facts! {
     }
     RatingRequested { contact_id, company_id, thread_id | due_at as due_at_ms }
     RatingGiven { contact_id, company_id, thread_id | rating as rating_number }
+    ContactRepaired { contact_id, company_id | arrived_at as arrived_at_ms }
+    QueueVisitRepaired {
+        contact_id, company_id, queue_id, visit, reason
+        | entered_at as entered_at_ms, left_at as left_at_ms
+    }
     ContactClosedUnanswered { contact_id, company_id, queue_id, agent_id, result, replied | arrived_at as arrived_at_ms }
     BusinessHoursChecked { contact_id, calendar_id, open }
     LegAnswered { contact_id, leg_id, party, agent_id, dialog }
@@ -112,8 +117,10 @@ facts! {
 /// Version 16: digital contacts are rated. A reader before it does not know those facts.
 /// Version 17: callers talk to voice bots. A reader before it does not know those facts.
 /// Version 18: agents call interpreters. A reader before it would bill their time as that of any external number.
+/// Version 19: contacts are repaired. A reader before it does not know those facts.
 fn version_of(fact: &ContactFact) -> u32 {
     match fact {
+        ContactFact::ContactRepaired { .. } | ContactFact::QueueVisitRepaired { .. } => 19,
         ContactFact::OutsideCalled { interpreter: Some(_), .. }
         | ContactFact::OutsideDisconnected { interpreter: Some(_), .. } => 18,
         ContactFact::BotStarted { .. } | ContactFact::BotEnded { .. } => 17,
@@ -240,6 +247,18 @@ values!(ContactEndCause as wire::ContactEndCause [
 values!(OfferFailure as wire::OfferFailure [
     DeviceUnreachable, ReservationRefused, ContactGone, MediaFailed, NodeLost
 ]);
+impl Field for Option<FlowOutReason> {
+    type Wire = i32;
+
+    fn to_wire(&self) -> i32 {
+        self.as_ref().map_or(0, Field::to_wire)
+    }
+
+    fn from_wire(wire: i32, field: &'static str) -> Result<Self, DecodeError> {
+        (wire != 0).then(|| Field::from_wire(wire, field)).transpose()
+    }
+}
+
 values!(FlowOutReason as wire::FlowOutReason [
     QueueFull, NobodySignedIn, WaitedTooLong, MediaLost, Drained, Overflowed, QueueDrained, NobodyCan,
     NobodyReady, ExitKey, CallbackPromised, CallbackBegun, CallbackFailed, CalledOff, ClientCentre

@@ -245,6 +245,10 @@ pub(super) fn contact(fact: &Fact) -> String {
         Fact::RatingRequested { due_at: Some(_), .. } => "will be asked for a rating".to_owned(),
         Fact::RatingRequested { due_at: None, .. } => "asked for a rating".to_owned(),
         Fact::RatingGiven { rating, .. } => format!("rated {rating} for csat"),
+        Fact::ContactRepaired { arrived_at, .. } => format!("repaired: it arrived at {}", clock(*arrived_at)),
+        Fact::QueueVisitRepaired { queue_id, entered_at, .. } => {
+            format!("repaired: it entered {} at {}", short(queue_id), clock(*entered_at))
+        }
         Fact::ContactClosedUnanswered { agent_id, result, replied, .. } => {
             let reply = if *replied { "a last reply" } else { "a reply" };
             format!("closed by {} without {reply}: {}", short(agent_id), words(result.as_str()))

@@ -42,10 +42,10 @@ fn a_future_schema_is_refused_before_anything_is_read() {
     // An unknown field 9, as a later version might add: a length-delimited string.
     bytes.extend([0x4a, 0x02, b'h', b'i']);
     let refused = ContactFact::decode_outcome(&bytes).unwrap_err();
-    assert_eq!(refused, DecodeError::FutureSchema { log: LogName::Contacts, found: 19, known: 18 });
+    assert_eq!(refused, DecodeError::FutureSchema { log: LogName::Contacts, found: 20, known: 19 });
     assert_eq!(
         refused.to_string(),
-        "record of log contacts has schema version 19, this program knows up to 18"
+        "record of log contacts has schema version 20, this program knows up to 19"
     );
 }
 

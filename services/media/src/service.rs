@@ -48,6 +48,7 @@ use crate::failover::absent_nodes;
 use crate::failover::other_cells;
 use crate::failover::recovery;
 use crate::failover::standby::Standby;
+use crate::failover::void_facts::LaneHistory;
 use crate::intake::dispatch;
 use crate::intake::phone_calls;
 use crate::intake::refusals::RefusalRecorder;
@@ -294,7 +295,7 @@ async fn own(
     let lane = recovery::lane(node);
     let mut why = "has no lease yet".to_owned();
     let mut backoff = BACKOFF;
-    let (mut paused, mut first) = (None, true);
+    let (mut history, mut paused, mut first) = (LaneHistory::default(), None, true);
     loop {
         ready.not_ready(why.as_str());
         let (ttl, standalone) = (Millis(node.config.lease_ttl_ms), &node.platform.standalone);
@@ -319,7 +320,7 @@ async fn own(
         let begun = tokio::select! {
             biased;
             () = shutdown.begun() => None,
-            begun = recovery::begin(node, &lease, &mut paused, first) => Some(begun),
+            begun = recovery::begin(node, &lease, &mut history, &mut paused, first) => Some(begun),
         };
         let (writer, kept) = match begun {
             Some(Ok(begun)) => begun,

@@ -16,6 +16,14 @@ pub const INVARIANT: Invariant = Invariant {
     start: |_| Box::new(ByContact(check)),
 };
 
+const BEFORE_ARRIVAL: &str = "before ContactArrived";
+
+/// The contact, if the violation is that its first fact is not its arrival.
+pub fn without_arrival(violation: &Violation) -> Option<ContactId> {
+    let found = violation.invariant == INVARIANT.name && violation.message.ends_with(BEFORE_ARRIVAL);
+    violation.subject.parse().ok().filter(|_| found)
+}
+
 /// A fact before the arrival, a second arrival, a fact after the end.
 fn check(history: &History) -> Vec<Violation> {
     let mut ended: BTreeMap<&ContactId, bool> = BTreeMap::new();
@@ -25,7 +33,7 @@ fn check(history: &History) -> Vec<Violation> {
         let name = seen.fact.name();
         let arrival = matches!(seen.fact, ContactFact::ContactArrived { .. });
         let wrong = match ended.get(contact_id) {
-            None if !arrival => Some(format!("{name} before ContactArrived")),
+            None if !arrival => Some(format!("{name} {BEFORE_ARRIVAL}")),
             Some(_) if arrival => Some("arrived twice".to_owned()),
             Some(true) if !seen.fact.may_follow_end() => Some(format!("{name} after ContactEnded")),
             None | Some(_) => None,

@@ -1,18 +1,18 @@
 //! The facts of a stream have the numbers from 1 without a gap, and each fact is there once.
 //!
 //! Otherwise an acknowledged fact was lost, or happened twice. The stream of an agent or a company that has moved goes on in another
-//! cell, so a cell may skip the numbers that other cells have.
+//! cell, so a cell may skip the numbers that other cells have. A repair stands for the first numbers of its contact.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::io;
 use std::ops::Range;
 
-use trunkline_model::facts::Meta;
+use trunkline_model::facts::{ContactFact, Meta};
 use trunkline_model::vocabulary::{Cell, EventId, LogName};
 use trunkline_spill::Partitioner;
 
 use super::{Invariant, Violation};
-use crate::history::RecordLocation;
+use crate::history::{LocatedFact, RecordLocation};
 use crate::verifier::{Check, Context, RecordHead, Summary};
 
 pub const INVARIANT: Invariant = Invariant {
@@ -31,6 +31,7 @@ struct Streams {
     runs: Partitioner<(String, Run)>,
     /// Each with its place and its stream.
     event_ids: Partitioner<(EventId, RecordLocation, String)>,
+    repaired: BTreeSet<String>,
 }
 
 /// Facts of one stream and one cell whose numbers follow each other.
@@ -50,7 +51,7 @@ impl Streams {
     fn start(context: &Context) -> Box<dyn Check + '_> {
         let (runs, event_ids) =
             (Partitioner::new(&context.scratch, "streams"), Partitioner::new(&context.scratch, "event ids"));
-        Box::new(Self { open: BTreeMap::new(), runs, event_ids })
+        Box::new(Self { open: BTreeMap::new(), runs, event_ids, repaired: BTreeSet::new() })
     }
 
     fn add(&mut self, place: RecordLocation, meta: &Meta) {
@@ -80,6 +81,12 @@ impl Check for Streams {
         }
     }
 
+    fn contact_fact(&mut self, seen: LocatedFact<'_, ContactFact>, _: &mut Vec<Violation>) {
+        if matches!(seen.fact, ContactFact::ContactRepaired { .. }) {
+            self.repaired.insert(seen.meta.stream.clone());
+        }
+    }
+
     /// A number that is not the next of its stream, an event id that was there before.
     fn finish(mut self: Box<Self>, _: &Summary, found: &mut Vec<Violation>) -> io::Result<()> {
         self.open.into_values().flatten().for_each(|row| self.runs.push(&row.0, &row));
@@ -87,7 +94,9 @@ impl Check for Streams {
             let mut streams: BTreeMap<(LogName, &str), Vec<&Run>> = BTreeMap::new();
             rows.iter()
                 .for_each(|(stream, run)| streams.entry((run.place.log, stream)).or_default().push(run));
-            streams.iter().for_each(|((_, stream), runs)| gaps(stream, runs, found));
+            for ((log, stream), runs) in &streams {
+                gaps(stream, runs, *log == LogName::Contacts && self.repaired.contains(*stream), found);
+            }
         })?;
         self.event_ids.for_each_part(|rows| {
             let mut known = BTreeSet::new();
@@ -105,8 +114,9 @@ impl Check for Streams {
     }
 }
 
-fn gaps(stream: &str, runs: &[&Run], found: &mut Vec<Violation>) {
+fn gaps(stream: &str, runs: &[&Run], repaired: bool, found: &mut Vec<Violation>) {
     let (mut last, mut imported) = (BTreeMap::new(), false);
+    last.extend(runs.first().filter(|_| repaired).map(|it| (it.place.cell, it.first.saturating_sub(1))));
     for run in runs {
         let mut before = last.insert(run.place.cell, run.last).unwrap_or_default();
         // Agent-state does not know an agent's imported facts, and numbers its own from 1.

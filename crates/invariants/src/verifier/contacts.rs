@@ -4,8 +4,9 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::io;
 
 use trunkline_billing_rules::Ledger;
+use trunkline_media_rules::replaced_fact;
 use trunkline_model::facts::campaigns::CampaignFact;
-use trunkline_model::facts::{AgentFact, BillingFact, ContactFact, LogFact, RoutingFact};
+use trunkline_model::facts::{AgentFact, BillingFact, ContactFact, Delivered, LogFact, RoutingFact};
 use trunkline_model::kernel::Projection as _;
 use trunkline_model::vocabulary::{Cell, ContactId, LogName, Timestamp};
 use trunkline_reporting_rules::{Reporting, WorkIndex};
@@ -116,10 +117,9 @@ impl ContactRows {
             let (history, work, ledger, unpriced) = Default::default();
             let mut part = ContactPart { history, reporting, work, ledger, unpriced, summary };
             // After a move, the new cell records what becomes of earlier replies. The report store of their contact never sees that.
-            let arrivals = rows
-                .iter()
-                .filter_map(Row::contact_fact)
-                .filter(|it| matches!(it.1, ContactFact::ContactArrived { .. }));
+            let arrivals = rows.iter().filter_map(Row::contact_fact).filter(|it| {
+                matches!(it.1, ContactFact::ContactArrived { .. } | ContactFact::ContactRepaired { .. })
+            });
             let cells: BTreeMap<_, _> =
                 arrivals.map(|(cell, fact)| (fact.contact_id().clone(), cell)).collect();
             let mut late = Vec::new();
@@ -133,11 +133,25 @@ impl ContactRows {
                 }
             }
             part.history.contacts.extend(late);
+            // Only for the checks: the folds above have had the repairs themselves, as the services do.
+            let replaced: Vec<_> = part.history.contacts.iter().filter_map(replaced_record).collect();
+            part.history.contacts.splice(..0, replaced);
             each(&part);
             summary.agents = part.reporting.agents;
             summary.agents.work = WorkIndex::default();
         })
     }
+}
+
+/// The lost fact that a stored repair stands for.
+fn replaced_record(
+    (cell, record): &(Cell, Delivered<ContactFact>),
+) -> Option<(Cell, Delivered<ContactFact>)> {
+    let (occurred_at, fact) = replaced_fact(&record.outcome.facts.first()?.fact)?;
+    let mut record = record.clone();
+    let recorded = record.outcome.facts.first_mut()?;
+    (recorded.meta.occurred_at, recorded.fact) = (occurred_at, fact);
+    Some((*cell, record))
 }
 
 impl ContactPart<'_> {

@@ -12,13 +12,27 @@ use super::outage::SpoolUsage;
 use super::segment::{self, SpoolSegment};
 use super::store::Store;
 use super::{Lane, Spool, SpoolError};
-use crate::{FenceState, LogError, ReadFrom, Record, SharedLog, Verdict};
+use crate::void::LaneScan;
+use crate::{LogError, Mark, Record, SharedLog};
 
 impl Spool {
+    /// The epoch of what a previous writer left in the spool of a partition.
+    ///
+    /// # Errors
+    /// [`SpoolError::Disk`].
+    pub async fn left_epoch(&self, name: LogName, cell: Cell) -> Result<Option<Epoch>, SpoolError> {
+        let lane = Lane { log: name, cell, name: String::new(), epoch: Epoch(0) };
+        let folder = segment::folder(self.options(), &lane);
+        let dir = folder.clone();
+        let first = blocking(&folder, move || Ok(segment::found(&dir)?.into_iter().next())).await?;
+        Ok(first.and_then(|it| it.file_name()?.to_str()?.split('-').next()?.parse().ok()).map(Epoch))
+    }
+
     /// Appends what a previous run left in a lane's spool to the log, under its original epoch. Returns the number of records
     /// that the log lacked, once it has them all and nothing is left on disk. The lane must have no writer.
     ///
-    /// After this succeeds, the lane's next epoch may begin. Records of a superseded epoch are void and are dropped.
+    /// After this succeeds, the lane's next epoch may begin. Records of a superseded epoch are appended too, where
+    /// [`crate::void::void_facts`] finds them. The log is read from `from`, which must not be behind the fence that superseded them.
     ///
     /// # Errors
     /// [`SpoolError::Log`] when the log cannot be read or written; this may be retried. [`SpoolError::Unfit`] when the spool
@@ -29,6 +43,7 @@ impl Spool {
         name: LogName,
         cell: Cell,
         lane: &str,
+        from: Option<&Mark>,
     ) -> Result<u64, SpoolError> {
         let began = Instant::now();
         let mut lane = Lane { log: name, cell, name: lane.to_owned(), epoch: Epoch(0) };
@@ -36,8 +51,9 @@ impl Spool {
         let mut found = SpooledLane { reels: self.open_found(&lane, &folder).await?, records: Vec::new() };
         if let Some(epoch) = found.survey(&folder).await? {
             lane.epoch = epoch;
-            let known = LaneProgress::read(log, &lane).await?;
-            let lacking = match found.lacking(&folder, &lane, &known) {
+            let known =
+                LaneScan::read(log, name, cell, &lane.name, from).await?.last_sequences.get(&epoch).copied();
+            let lacking = match found.lacking(&folder, &lane, known) {
                 Ok(lacking) => lacking,
                 Err(unfit) => {
                     let recoveries = crate::history::recoveries(log).await?;
@@ -53,12 +69,7 @@ impl Spool {
                     return blocking(&folder, set_aside).await.map(|()| 0);
                 }
             };
-            let superseded_by = known.current.filter(|current| *current > epoch);
-            if let (Some(current), 1..) = (superseded_by, lacking.record_count) {
-                // Another node took the lane over meanwhile, and went on from what the log had.
-                let record_count = lacking.record_count;
-                warn!(log = %name, %cell, %epoch, %current, record_count, "dropped facts that an earlier life spooled: they are void");
-            } else if lacking.record_count > 0 {
+            if lacking.record_count > 0 {
                 let record_count = lacking.record_count;
                 self.explain(&lane, "an earlier life of this node left it".to_owned());
                 let drained = self.carry(log, &lane, found.reels, lacking).await;
@@ -136,11 +147,11 @@ impl SpooledLane {
         Ok(epoch)
     }
 
-    /// The records that the log lacks. They must have no gap and be valid for its readers.
-    fn lacking(&self, folder: &Path, lane: &Lane, known: &LaneProgress) -> Result<Backlog, SpoolError> {
+    /// The records that the log lacks. They must follow the last one that is `known` there without a gap.
+    fn lacking(&self, folder: &Path, lane: &Lane, known: Option<u64>) -> Result<Backlog, SpoolError> {
         let unfit = |reason| Err(SpoolError::Unfit { dir: folder.to_owned(), reason });
         let Lane { log, cell, name, epoch } = lane;
-        let Some(behind) = known.counted else {
+        let Some(behind) = known else {
             return unfit(format!("log {log}/{cell} has no epoch {epoch} of lane {name}"));
         };
         let mut lacking = Backlog { behind, record_count: 0, bytes: 0 };
@@ -173,36 +184,4 @@ async fn read(reel: &SpoolSegment) -> Result<Vec<Record>, LogError> {
         }
     }
     Ok(records)
-}
-
-/// How far the log has come with one epoch of a lane.
-struct LaneProgress {
-    current: Option<Epoch>,
-    /// The last sequence that counts of the epoch asked for; `None` when it was never begun.
-    counted: Option<u64>,
-}
-
-impl LaneProgress {
-    async fn read(log: &SharedLog, lane: &Lane) -> Result<Self, LogError> {
-        let mut fence = FenceState::new();
-        let mut counted = None;
-        if let Some(end) = log.end(lane.log, lane.cell).await? {
-            crate::whole(log, lane.log, lane.cell).await?;
-            let mut stream = log.read(lane.log, lane.cell, ReadFrom::Start).await?;
-            loop {
-                let stored = stream.next().await?;
-                let ours = stored.record.lane == lane.name;
-                if ours
-                    && let Verdict::FenceRecord | Verdict::Counts = fence.judge(&stored.record)
-                    && stored.record.epoch == lane.epoch
-                {
-                    counted = Some(stored.record.sequence);
-                }
-                if stored.position >= end {
-                    break;
-                }
-            }
-        }
-        Ok(Self { current: fence.lane(&lane.name).map(|lane| lane.epoch), counted })
-    }
 }

@@ -7,10 +7,13 @@ use std::fs;
 use crate::event_log::contract::note::Note;
 use crate::event_log::contract::{CELL, LOG, everything, record_of};
 use spool_support::*;
+use trunkline_model::facts::Outcome;
 use trunkline_model::vocabulary::Epoch;
 use trunkline_runtime::telemetry::Telemetry;
+use trunkline_runtime_log::facts::{FactReader, FactWriter};
 use trunkline_runtime_log::spool::{Spool, SpoolError, SpoolOptions, SpooledWriter};
-use trunkline_runtime_log::{EventLog, LogError, SharedLog};
+use trunkline_runtime_log::void::void_facts;
+use trunkline_runtime_log::{LogError, Mark, ReadFrom, SharedLog};
 
 /// Lane, epoch and sequence of everything in the log, whether it counts or not.
 async fn raw(log: &SharedLog) -> Vec<(u64, u64)> {
@@ -388,17 +391,45 @@ async fn spooled(reel_bytes: u64) -> SpoolFixture {
 }
 
 async fn drain(bed: &SpoolFixture, log: &SharedLog, lane: &str) -> Result<u64, SpoolError> {
-    within(Spool::new(options(&bed.dir), &Telemetry::off()).drain(log, LOG, CELL, lane)).await
+    within(Spool::new(options(&bed.dir), &Telemetry::off()).drain(log, LOG, CELL, lane, None)).await
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
-async fn what_was_spooled_before_another_node_took_the_lane_over_is_void_and_dropped() {
+async fn what_was_spooled_before_a_take_over_is_void_and_is_found_once_until_the_lane_goes_on() {
     let bed = spooled(1 << 20).await;
-    let log = FlakyLog::over(&bed.truth);
+    let log = shared(&FlakyLog::over(&bed.truth));
+    let void = async |from: Option<Mark>| -> Vec<String> {
+        let facts = void_facts::<Note>(&log, CELL, LANE, from.as_ref()).await.unwrap();
+        facts.into_iter().map(|it| it.fact.0).collect()
+    };
+    let mut reader = FactReader::<Note>::open(&log, CELL, ReadFrom::Start).await.unwrap();
+    let mut mark = async || {
+        let position = reader.fold_to_end(drop).await.unwrap().unwrap();
+        Some(Mark { position, fence: reader.fence().clone() })
+    };
+    let before = mark().await;
     log.append(LOG, CELL, record_of(LANE, 2, 0, "")).unwrap().await.unwrap();
-    assert_eq!(drain(&bed, &shared(&log), LANE).await.unwrap(), 0);
-    assert_eq!(reels(&bed.spool_dir()).len(), 0);
-    assert_eq!(bed.facts().await, Vec::<String>::new());
+    let behind = mark().await;
+    assert_eq!(
+        Spool::new(options(&bed.dir), &Telemetry::off()).left_epoch(LOG, CELL).await.unwrap(),
+        Some(Epoch(1))
+    );
+    assert_eq!(drain(&bed, &log, LANE).await.unwrap(), 10);
+    assert_eq!((reels(&bed.spool_dir()).len(), bed.facts().await), (0, Vec::new()));
+    // A late copy from a producer that was given up.
+    let copy = everything(&log).await.pop().unwrap().record;
+    log.append(LOG, CELL, copy).unwrap().await.unwrap();
+    same(&void(None).await, &numbers(0, 10));
+    same(&void(before).await, &numbers(0, 10));
+    assert_eq!(void(behind).await, Vec::<String>::new(), "they may be copies of records that count");
+
+    let (mut writer, _) = FactWriter::<Note>::open(&log, CELL, LANE, Epoch(3)).await.unwrap();
+    writer
+        .append(&Outcome { epoch: Epoch(3), consumed: Vec::new(), facts: Vec::new() })
+        .unwrap()
+        .await
+        .unwrap();
+    assert_eq!(void(None).await, Vec::<String>::new());
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]

@@ -29,7 +29,7 @@ impl Notes {
     /// Like an owner, retries under the next epoch when the brokers do not acknowledge the fence in time.
     async fn begin(log: SharedLog, spool: Spool, mut epoch: u64, next: u64) -> Self {
         loop {
-            spool.drain(&log, LOG, CELL, LANE).await.unwrap();
+            spool.drain(&log, LOG, CELL, LANE, None).await.unwrap();
             match SpooledWriter::open(&log, &spool, CELL, LANE, Epoch(epoch)).await {
                 Ok((writer, _)) => return Self { log, spool, writer, epoch, next },
                 Err(LogError::Io { .. }) => epoch += 1,

@@ -141,6 +141,26 @@ impl ContactHistory {
             ContactFact::ContactFlowedOut { visit, reason, .. } => {
                 self.leave_queue(*visit, at, QueueOutcome::FlowedOut(*reason));
             }
+            ContactFact::QueueVisitRepaired {
+                company_id,
+                queue_id,
+                visit,
+                entered_at,
+                left_at,
+                reason,
+                ..
+            } => {
+                if let Some(next) = self.queues.first_mut().filter(|it| it.entry == QueueEntry::First) {
+                    next.entry = QueueEntry::Overflow;
+                }
+                self.enter_queue(*visit, company_id, queue_id, QueueEntry::First, *entered_at);
+                self.queues.rotate_right(1);
+                self.leave_queue(
+                    *visit,
+                    *left_at,
+                    reason.map_or(QueueOutcome::Abandoned, QueueOutcome::FlowedOut),
+                );
+            }
             ContactFact::ContactEnded { cause, .. } => {
                 self.end_agents(at, |_| true);
                 for segment in self.queues.iter_mut().filter(|it| it.exit.is_none()) {

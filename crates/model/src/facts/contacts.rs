@@ -22,8 +22,8 @@ facts! {
     /// A fact about one contact.
     ///
     /// Order within one contact: `Arrived` first, `Ended` last and exactly once; every `QueueRequested` is closed by exactly one
-    /// of `Connected`, `Abandoned`, `FlowedOut` of the same visit, or by `Ended` with cause `media_lost`. Only `ReplyUpdated` may
-    /// follow the end.
+    /// of `Connected`, `Abandoned`, `FlowedOut` of the same visit, or by `Ended` with cause `media_lost`. Only those of
+    /// [`ContactFact::may_follow_end`] follow the end.
     #[derive(Debug, Clone, PartialEq, Eq)]
     pub enum ContactFact {
         /// An INVITE was received. CSTA: ServiceInitiated.
@@ -85,6 +85,18 @@ facts! {
         },
         /// That customer gave a rating for CSAT.
         RatingGiven { contact_id: ContactId, company_id: CompanyId, thread_id: ThreadId, rating: u8 },
+        /// The log lacks the contact's first facts. This stands for its arrival, and follows its end.
+        ContactRepaired { contact_id: ContactId, company_id: Option<CompanyId>, arrived_at: Timestamp },
+        /// The first queue visit of such a contact, of which the log has only the end. Without a `reason` the caller abandoned it.
+        QueueVisitRepaired {
+            contact_id: ContactId,
+            company_id: CompanyId,
+            queue_id: QueueId,
+            visit: u32,
+            entered_at: Timestamp,
+            left_at: Timestamp,
+            reason: Option<FlowOutReason>,
+        },
         /// An agent completes a digital contact without replying to the customer's last message, or to the contact at all.
         /// The end of the contact follows in the same record.
         ContactClosedUnanswered {
@@ -547,7 +559,11 @@ impl ContactFact {
     pub fn may_follow_end(&self) -> bool {
         matches!(
             self,
-            Self::ContactReplyUpdated { .. } | Self::RatingRequested { .. } | Self::RatingGiven { .. }
+            Self::ContactReplyUpdated { .. }
+                | Self::RatingRequested { .. }
+                | Self::RatingGiven { .. }
+                | Self::ContactRepaired { .. }
+                | Self::QueueVisitRepaired { .. }
         )
     }
 

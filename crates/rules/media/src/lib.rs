@@ -75,6 +75,7 @@ pub use failover::live_contacts::{LiveContact, LiveContacts, PendingCallback};
 pub use failover::lost_call::{FailoverAction, LostCall, OtherSide, with_dialogs};
 pub use failover::media_pool::{MediaPool, OtherPool};
 pub use failover::neighbours::{Neighbours, Takeovers};
+pub use failover::void_facts::{facts_to_record_again, repair_facts, replaced_fact};
 pub use feature_codes::{FeatureKeyMatch, FeatureKeys, KeyCommand};
 pub use flow_query::{Answer, Customer, FlowQuery};
 pub use home_devices::{FLOW_LOST, HomeDevice, HomeDevices};

@@ -180,6 +180,9 @@ impl Projection for Contacts {
                 record.sip_call_id.clone_from(sip_call_id);
                 record.arrived_at = at;
             }
+            ContactFact::ContactRepaired { company_id, arrived_at, .. } => {
+                (record.company_id, record.arrived_at) = (company_id.clone(), *arrived_at);
+            }
             ContactFact::OfferAlerting { offer_id, .. }
             | ContactFact::OfferDeclined { offer_id, .. }
             | ContactFact::OfferUnanswered { offer_id, .. }

@@ -1,6 +1,7 @@
 //! Transfers, consultations, and the trunks for external calls.
 
 pub mod interpreters;
+pub mod repairs;
 
 use trunkline_model::facts::{
     CallLimits, CallRule, ContactFact, DirectoryFact, NumberPlan, NumberZone, Operator, Rewrite, Trunk,

@@ -52,6 +52,7 @@ pub fn contacts() -> Vec<Sample<ContactFact>> {
         messages::added(),
         calls::attempts(),
         calls::interpreters::calls(),
+        calls::repairs::repairs(),
     ]
     .concat()
 }

@@ -13,7 +13,7 @@ pub(crate) struct FactStream {
     /// Selects the keys. Known from the first fact on.
     company_id: Option<CompanyId>,
     /// How many facts the contact has.
-    sequence: u64,
+    pub(super) sequence: u64,
     last_event_id: Option<EventId>,
 }
 

@@ -104,11 +104,11 @@ impl ContactTask {
                 self.note_silence(now, &LegRef::Caller, timeout).await;
                 self.turn(now, Input::MediaTimeout).await?;
             }
-            CallMessage::TakenOver if self.closed => {}
-            CallMessage::TakenOver => {
+            CallMessage::TakenOver(_) if self.closed => {}
+            CallMessage::TakenOver(inherited) => {
                 info!(contact_id = %self.stream.contact_id, "another media node has taken a contact over");
                 (self.closed, self.accepts_pending) = (true, 0);
-                self.legs.abandon().await;
+                self.legs.abandon(&inherited).await;
                 self.node.remove_contact(&self.stream.contact_id);
             }
             CallMessage::NodeStops if !self.engine.survives_failover() => {}

@@ -142,6 +142,7 @@ pub(crate) fn start(node: &Arc<Node>, writer: &Arc<LeasedWriter>, start: CallSta
     } = start;
     let (outbox, inbox) = mpsc::channel(INBOX_LEN_MAX);
     let contact_id = stream.contact_id.clone();
+    writer.adopt(stream.cell, &contact_id, stream.sequence);
     node.insert_contact(contact_id.clone(), company_id, outbox.clone());
     let mut task = ContactTask {
         node: Arc::clone(node),

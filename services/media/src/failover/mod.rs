@@ -8,3 +8,4 @@ pub(crate) mod resumed;
 mod sealed;
 pub(crate) mod standby;
 mod takeover;
+pub(crate) mod void_facts;

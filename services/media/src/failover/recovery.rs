@@ -11,7 +11,7 @@ use futures::StreamExt as _;
 use tokio::sync::watch;
 use tracing::info;
 use trunkline_model::facts::{AgentFact, ContactFact, Outcome, ReleaseOutcome};
-use trunkline_model::vocabulary::{Cell, ContactId, LogName};
+use trunkline_model::vocabulary::{Cell, ContactId, LegId};
 use trunkline_runtime::telemetry::names::span;
 use trunkline_runtime_host::lease::Lease;
 use trunkline_runtime_host::snapshots;
@@ -25,8 +25,9 @@ use crate::call::reservation::{ReservationState, Reservations};
 use crate::failover::lost_calls::{Lost, Next, hang_up};
 use crate::failover::resumed::{handed_to_channels, resume};
 use crate::failover::sealed::{self, DeferredCallback};
+use crate::failover::void_facts::LaneHistory;
 use crate::node::Node;
-use crate::node::followed_state::{KnownAgents, KnownContacts};
+use crate::node::followed_state::KnownAgents;
 use crate::node::inbox::CallMessage;
 use crate::node::writer::{LeasedWriter, PausedWriter};
 
@@ -40,27 +41,19 @@ pub(crate) fn lane(node: &Node) -> String {
 /// ownership of this run: a later one finds calls that this run has hung up on.
 ///
 /// # Errors
-/// When the log cannot be read or written, or when the spool of an earlier ownership cannot be drained. The spool is drained
-/// before the new fence: after that fence its facts would be void. `paused` stays as it is.
+/// When the log cannot be read or written, or when the spool of an earlier ownership cannot be drained. `paused` stays paused.
 pub(crate) async fn begin(
     node: &Arc<Node>,
     lease: &Lease,
+    history: &mut LaneHistory,
     paused: &mut Option<PausedWriter>,
     first: bool,
 ) -> Result<(Arc<LeasedWriter>, Vec<CallStart>), SpoolError> {
-    let lane = lane(node);
-    let log = &node.platform.log;
-    for cell in (0..log.cell_count()).map(Cell) {
-        node.spool.drain(log, LogName::Contacts, cell, &lane).await?;
-    }
     let mut writers = Vec::new();
-    match fence(node, lease, &lane, &mut writers, paused.is_some(), first).await {
-        Ok(RecoveredState { kept, deferred, moved }) => {
-            for contact in moved.iter().filter_map(|contact_id| node.contact(contact_id)) {
-                tokio::spawn(async move { drop(contact.send(CallMessage::TakenOver).await) });
-            }
+    match fence(node, lease, history, &mut writers, paused.as_ref(), first).await {
+        Ok(RecoveredState { kept, deferred }) => {
             let writer = match paused.take() {
-                Some(paused) => paused.resume(lease, writers, &moved),
+                Some(paused) => paused.resume(lease, writers),
                 None => Arc::new(LeasedWriter::new(lease, writers)),
             };
             if !deferred.is_empty() {
@@ -102,43 +95,38 @@ struct RecoveredState {
     kept: Vec<CallStart>,
     /// Callbacks that go on once the key store is back.
     deferred: Vec<DeferredCallback>,
-    /// Contacts that this node knows, and that another node has taken over.
-    moved: BTreeSet<ContactId>,
 }
 
-/// Begins the epoch in every cell, and puts one writer for each cell into `writers`. `go_on` when the contacts that this
+/// Ends the task of a contact that is no longer this node's. Another node has the `inherited` legs.
+pub(crate) fn give_up(node: &Node, contact_id: &ContactId, inherited: Vec<LegId>) {
+    if let Some(contact) = node.contact(contact_id) {
+        tokio::spawn(async move { drop(contact.send(CallMessage::TakenOver(inherited)).await) });
+    }
+}
+
+/// Begins the epoch in every cell, and puts one writer for each cell into `writers`. With `paused`, the contacts that this
 /// node knows are live.
 async fn fence(
     node: &Arc<Node>,
     lease: &Lease,
-    lane: &str,
+    history: &mut LaneHistory,
     writers: &mut Vec<SpooledWriter<ContactFact>>,
-    go_on: bool,
+    paused: Option<&PausedWriter>,
     first: bool,
 ) -> Result<RecoveredState, SpoolError> {
-    let lives = |contact_id: &ContactId| go_on && node.contact(contact_id).is_some();
-    let log = &node.platform.log;
+    let (lane, cells) = (&lane(node), (0..node.platform.log.cell_count()).map(Cell));
+    let lives = |contact_id: &ContactId| {
+        let continues = |it: &PausedWriter| it.continues(contact_id);
+        paused.is_some_and(continues) && node.contact(contact_id).is_some()
+    };
     let renewed_at = node.neighbours.lock().own_renewal(&node.platform.node_id, lease.previous_renewed_at);
     let (mut lost_count, mut left, mut calls) = (0, RecoveredState::default(), BTreeSet::new());
-    for cell in (0..log.cell_count()).map(Cell) {
-        let (writer, fence) = SpooledWriter::open(log, &node.spool, cell, lane, lease.epoch).await?;
-        writers.push(writer);
-        let writer = &writers[writers.len() - 1];
-        let (mut known, marks) = snapshots::begin::<KnownContacts>(log, cell).await;
-        let mut reader = marks.reader::<ContactFact>(log, cell).await?;
-        let mut written = BTreeSet::new();
-        writer
-            .catch_up(&mut reader, fence, |delivered| {
-                if go_on && delivered.lane != lane {
-                    let contacts = delivered.outcome.facts.iter().map(|it| it.fact.contact_id());
-                    written.extend(contacts.filter(|contact_id| lives(contact_id)).cloned());
-                }
-                known.fold(&delivered);
-            })
-            .await?;
-        let mut live = known.of(lane);
-        let elsewhere = known.elsewhere(lane).filter(|contact_id| lives(contact_id)).cloned();
-        left.moved.extend(elsewhere.chain(written).filter(|contact_id| !live.has(contact_id)));
+    for cell in cells {
+        let known = history.reopen(node, (cell, lane, lease.epoch), writers).await?;
+        let (writer, mut live) = (&writers[writers.len() - 1], known.of(lane));
+        for contact_id in paused.iter().flat_map(|it| it.reconcile(cell, &live)) {
+            give_up(node, &contact_id, known.legs_elsewhere(lane, &contact_id));
+        }
         let mut contacts =
             sealed::open_each(node, live.take().filter(|(contact_id, _)| !lives(contact_id)).collect());
         while let Some((contact_id, contact)) = contacts.next().await {

@@ -20,11 +20,10 @@ use trunkline_runtime_host::snapshots;
 use trunkline_runtime_log::facts::{FactReader, FactWriter};
 use trunkline_runtime_log::{LogError, Pace, retrying};
 
-use crate::failover::recovery::lane;
+use crate::failover::recovery::{give_up, lane};
 use crate::node::Node;
 use crate::node::follow::stop;
 use crate::node::followed_state::KnownContacts;
-use crate::node::inbox::CallMessage;
 
 #[derive(Clone)]
 pub(crate) struct Standby(Arc<Mutex<Vec<FollowedCell>>>);
@@ -171,7 +170,7 @@ async fn follow(
     *known.lock() = contacts;
     let fold = |delivered: Delivered<ContactFact>| {
         known.lock().fold(&delivered);
-        notify_contacts(node, &delivered);
+        notify_contacts(node, &delivered, known);
         settle_refusals(node, &delivered);
     };
     reader.pace(Pace::Unhurried);
@@ -225,15 +224,16 @@ fn settle_refusals(node: &Node, delivered: &Delivered<ContactFact>) {
     }
 }
 
-/// Another node writes about a contact of this node: it has taken the contact over, because this node seemed lost. The contact
-/// ends here without any signalling.
-fn notify_contacts(node: &Arc<Node>, delivered: &Delivered<ContactFact>) {
-    if delivered.lane == lane(node) {
+/// Another node writes about a contact of this node: it has taken the contact over, because this node seemed lost.
+fn notify_contacts(node: &Arc<Node>, delivered: &Delivered<ContactFact>, known: &Mutex<KnownContacts>) {
+    let own = lane(node);
+    if delivered.lane == own {
         return;
     }
-    for recorded in &delivered.outcome.facts {
-        if let Some(contact) = node.contact(recorded.fact.contact_id()) {
-            tokio::spawn(async move { drop(contact.send(CallMessage::TakenOver).await) });
+    for contact_id in delivered.outcome.facts.iter().map(|it| it.fact.contact_id()) {
+        if node.contact(contact_id).is_some() {
+            let inherited = known.lock().legs_elsewhere(&own, contact_id);
+            give_up(node, contact_id, inherited);
         }
     }
 }

@@ -56,6 +56,7 @@ pub(crate) async fn take_over(node: &Arc<Node>, standby: &Standby, from: &NodeId
         if sealed::waits_for_keys(&live) || node.contact(&contact_id).is_some() {
             continue;
         }
+        writer.adopt(live.cell, &contact_id, live.last_sequence);
         if let Some(facts) = handed_to_channels(node, &contact_id, &live, lost.at) {
             // On an error, `record` has logged it, and the contact stays in the lost lane.
             drop(writer.record(live.cell, facts).await);

@@ -177,12 +177,14 @@ impl<R: Clone + PartialEq> Legs<R> {
         }
     }
 
-    /// Frees all legs without a BYE: their parties talk through another node.
-    pub async fn abandon(&mut self) {
-        for (_, leg) in self.legs.iter_mut().filter(|(_, leg)| !leg.is_dialling()) {
+    /// Frees the `inherited` legs without a BYE, because their parties talk through another node. Hangs up on the others.
+    pub async fn abandon(&mut self, inherited: &[LegId]) {
+        for (_, leg) in
+            self.legs.iter_mut().filter(|(_, it)| !it.is_dialling() && inherited.contains(&it.leg_id))
+        {
             leg.state = LegState::Ended;
         }
-        self.hang_up_all(HangUpCause::Normal).await;
+        self.hang_up_all(HangUpCause::Ended(trunkline_model::vocabulary::ContactEndCause::MediaLost)).await;
     }
 
     /// Answers what came at the moment at which the call ended: a phone's 200 with a BYE, and a request, such as a crossing BYE, with 481.

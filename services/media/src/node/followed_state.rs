@@ -2,11 +2,11 @@
 
 use std::collections::BTreeMap;
 
-use trunkline_media_rules::{LiveContacts, Phones, RoutingOwners, Takeovers};
+use trunkline_media_rules::{LiveContact, LiveContacts, Phones, RoutingOwners, Takeovers};
 use trunkline_model::facts::{AgentFact, ContactFact, Delivered, Outcome};
 use trunkline_model::kernel::Projection;
 use trunkline_model::saved_records;
-use trunkline_model::vocabulary::{Cell, ContactId, LogName, NodeId};
+use trunkline_model::vocabulary::{Cell, ContactId, LegId, LogName, NodeId};
 use trunkline_runtime_host::snapshots::Fold;
 use trunkline_runtime_host::sources::{Input, Sources};
 use trunkline_runtime_log::SharedLog;
@@ -69,9 +69,10 @@ impl KnownContacts {
         self.0.values().flat_map(LiveContacts::ids)
     }
 
-    /// Those of all other lanes.
-    pub(crate) fn elsewhere(&self, lane: &str) -> impl Iterator<Item = &ContactId> {
-        self.0.iter().filter(move |(other, _)| *other != lane).flat_map(|(_, live)| live.ids())
+    /// The legs of a contact that a node with another lane than `own` has taken over. Empty when the contact has ended.
+    pub(crate) fn legs_elsewhere(&self, own: &str, contact_id: &ContactId) -> Vec<LegId> {
+        let mut others = self.0.iter().filter(|(lane, _)| *lane != own);
+        others.find_map(|(_, live)| live.get(contact_id)).map(LiveContact::inherited_legs).unwrap_or_default()
     }
 
     /// A contact is in the lane of its last fact: the node that takes it over writes in a lane of its own.

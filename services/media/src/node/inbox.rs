@@ -10,7 +10,7 @@ use trunkline_media_rules::{
     Offer, Target, TrunkRefusal,
 };
 use trunkline_model::facts::FlowOutReason;
-use trunkline_model::vocabulary::{AgentId, CompanyId, Key, Millis, OfferId, Timestamp};
+use trunkline_model::vocabulary::{AgentId, CompanyId, Key, LegId, Millis, OfferId, Timestamp};
 
 use crate::plane::LegHandle;
 use crate::sip::dialog::Dialog;
@@ -98,7 +98,8 @@ pub(crate) enum CallMessage {
     Lead(LeadSignal),
     /// An agent of a campaign may be free, or may have to leave.
     PoolsChanged,
-    TakenOver,
+    /// The contact is no longer this node's. Another node has these legs, and the others end.
+    TakenOver(Vec<LegId>),
     Answered {
         number: u32,
         answer: Answer,

@@ -2,7 +2,7 @@
 //! longer be stored. When the lease was lost, it goes on under the next one, with all contacts that no other node has taken
 //! over meanwhile.
 
-use std::collections::BTreeSet;
+use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 use std::time::Duration;
 
@@ -11,6 +11,7 @@ use tokio::sync::{Mutex, OwnedRwLockWriteGuard, watch};
 use tokio::time::Instant;
 use tokio_util::sync::CancellationToken;
 use tracing::error;
+use trunkline_media_rules::LiveContacts;
 use trunkline_model::facts::{ContactFact, Outcome, Recorded};
 use trunkline_model::vocabulary::{Cell, ContactId, Epoch, LogName};
 use trunkline_runtime::error_chain;
@@ -29,8 +30,31 @@ pub(crate) struct LeasedWriter {
     pub ended: CancellationToken,
     tenure: RwLock<Tenure>,
     epoch: watch::Sender<Epoch>,
-    /// The streams of contacts that another node has taken over. Their tasks may still want to record something.
-    moved: RwLock<BTreeSet<String>>,
+}
+
+/// The contacts of one cell, as their tasks have recorded them.
+#[derive(Default)]
+struct Streams {
+    /// The last sequence of each that has not ended.
+    open: BTreeMap<ContactId, u64>,
+    /// Those that another node has taken over. Their tasks may still want to record something.
+    moved: BTreeSet<ContactId>,
+}
+
+impl Streams {
+    /// Returns whether the fact is to be recorded.
+    fn admit(&mut self, Recorded { meta, fact }: &Recorded<ContactFact>) -> bool {
+        let contact_id = fact.contact_id();
+        if self.moved.contains(contact_id) {
+            return false;
+        }
+        if matches!(fact, ContactFact::ContactEnded { .. }) {
+            self.open.remove(contact_id);
+        } else {
+            self.open.insert(contact_id.clone(), meta.sequence);
+        }
+        true
+    }
 }
 
 struct Lane {
@@ -39,6 +63,7 @@ struct Lane {
     /// Facts that wait for the next record. The lock is held until that record has its place in the log, so no later
     /// fact overtakes them.
     held: Mutex<Vec<Recorded<ContactFact>>>,
+    streams: parking_lot::Mutex<Streams>,
 }
 
 /// A writer that is paused between two leases. Contacts that want to record a fact wait. When this is dropped, they end.
@@ -49,16 +74,27 @@ pub(crate) struct PausedWriter {
 }
 
 impl PausedWriter {
+    /// Gives up the contacts of a cell that do not end, among the lane's `own` in the log, with the fact that this writer sent last.
+    /// Returns them. Nothing more is recorded of them.
+    pub fn reconcile(&self, cell: Cell, own: &LiveContacts) -> BTreeSet<ContactId> {
+        let Some(lane) = self.writer.lane(cell) else { return BTreeSet::new() };
+        let Streams { open, moved } = &mut *lane.streams.lock();
+        let differs = |contact_id: &ContactId, sent: &mut u64| {
+            own.get(contact_id).is_none_or(|it| it.last_sequence != *sent)
+        };
+        let given_up: BTreeSet<_> = open.extract_if(.., differs).map(|(contact_id, _)| contact_id).collect();
+        moved.extend(given_up.iter().cloned());
+        given_up
+    }
+
+    /// Whether the task of a contact may go on recording.
+    pub fn continues(&self, contact_id: &ContactId) -> bool {
+        !self.writer.lanes.read().iter().any(|it| it.streams.lock().moved.contains(contact_id))
+    }
+
     /// Lets the contacts go on under a new lease.
-    pub fn resume(
-        self,
-        lease: &Lease,
-        writers: Vec<SpooledWriter<ContactFact>>,
-        moved: &BTreeSet<ContactId>,
-    ) -> Arc<LeasedWriter> {
+    pub fn resume(self, lease: &Lease, writers: Vec<SpooledWriter<ContactFact>>) -> Arc<LeasedWriter> {
         let Self { writer, lanes, .. } = self;
-        let moved = moved.iter().map(ToString::to_string);
-        writer.moved.write().extend(moved);
         *writer.tenure.write() = lease.tenure();
         writer.epoch.send_replace(lease.epoch);
         let mut writers = writers.into_iter();
@@ -75,15 +111,23 @@ impl LeasedWriter {
             ended: CancellationToken::new(),
             tenure: RwLock::new(lease.tenure()),
             epoch: watch::Sender::new(lease.epoch),
-            moved: RwLock::default(),
         };
         writers.into_iter().for_each(|writer| leased.add_lane(writer));
         leased
     }
 
     pub fn add_lane(&self, writer: SpooledWriter<ContactFact>) {
-        let lane = Lane { writer: Arc::new(tokio::sync::RwLock::new(writer)), held: Mutex::default() };
+        let writer = Arc::new(tokio::sync::RwLock::new(writer));
+        let lane = Lane { writer, held: Mutex::default(), streams: parking_lot::Mutex::default() };
         self.lanes.write().push(Arc::new(lane));
+    }
+
+    /// Takes on a contact that the log has up to `sequence`, also one that this node has given up before.
+    pub fn adopt(&self, cell: Cell, contact_id: &ContactId, sequence: u64) {
+        let Some(lane) = self.lane(cell).filter(|_| sequence > 0) else { return };
+        let mut streams = lane.streams.lock();
+        streams.moved.remove(contact_id);
+        streams.open.insert(contact_id.clone(), sequence);
     }
 
     pub fn cell_count(&self) -> u32 {
@@ -127,7 +171,7 @@ impl LeasedWriter {
     /// When the facts cannot be made durable. This writer ends then.
     pub async fn record(&self, cell: Cell, facts: Vec<Recorded<ContactFact>>) -> Result<(), SpoolError> {
         let appended = match self.lane(cell) {
-            Some(lane) => lane.append(facts, &self.moved).await,
+            Some(lane) => lane.append(facts).await,
             None => Err(LogError::UnknownPartition { log: LogName::Contacts, cell }.into()),
         };
         if let Err(error) = &appended {
@@ -172,18 +216,14 @@ impl LeasedWriter {
 
 impl Lane {
     /// Appends the waiting facts and these as one record. Does nothing when there are none.
-    async fn append(
-        &self,
-        facts: Vec<Recorded<ContactFact>>,
-        moved: &RwLock<BTreeSet<String>>,
-    ) -> Result<(), SpoolError> {
+    async fn append(&self, facts: Vec<Recorded<ContactFact>>) -> Result<(), SpoolError> {
         let writer = self.writer.read().await;
         let under_way = {
             let mut held = self.held.lock().await;
             held.extend(facts);
             {
-                let moved = moved.read();
-                held.retain(|fact| !moved.contains(&fact.meta.stream));
+                let mut streams = self.streams.lock();
+                held.retain(|fact| streams.admit(fact));
             }
             if held.is_empty() {
                 return Ok(());

@@ -2,6 +2,7 @@
 
 use crate::support;
 
+use std::sync::atomic::Ordering;
 use std::time::{Duration, Instant};
 
 use support::ua::Ua;
@@ -12,6 +13,7 @@ use trunkline_media::sip::message::Method;
 use trunkline_model::facts::*;
 use trunkline_model::vocabulary::*;
 use trunkline_runtime::telemetry::names as metrics;
+use trunkline_runtime_log::facts::FactWriter;
 
 /// The usual settings, but a log counts as slow sooner.
 fn config(world: &World) -> MediaConfig {
@@ -212,4 +214,92 @@ async fn what_a_node_had_spooled_when_it_stopped_is_in_the_log_before_it_takes_c
     assert_eq!(causes(&facts), [ContactEndCause::Drained]);
     until("that the spool is gone", || reels(&world) == 0).await;
     drop(node);
+}
+
+/// Fences the node's lane, as a take-over does.
+async fn fence_lane(world: &World) {
+    let epoch = Epoch(world.agent_state.epoch.fetch_add(1, Ordering::AcqRel));
+    let lane = format!("media/{}", world.node_id);
+    FactWriter::<ContactFact>::open(&world.log, Cell(0), &lane, epoch).await.unwrap();
+}
+
+/// A node spools the facts of three calls, and is taken over. It notices before its spool has reached the log, or after.
+async fn outlive_a_take_over(spool_sent: bool) {
+    let world = World::new().await;
+    // The next renewal is refused within 5 s, and no pause makes the lease lapse before.
+    let node = world.start(MediaConfig { lease_ttl_ms: 15_000, ..config(&world) }).await;
+    let mut known = Ua::new(node.sip).await;
+    known.call("4930111111", SALES, "known").await;
+    let queued = world.fact("ContactQueueRequested").await;
+    world.outage.begin();
+    let (mut waits, mut gone) = (Ua::new(node.sip).await, Ua::new(node.sip).await);
+    let (invite, ok) = waits.call("4930111112", SALES, "waits").await;
+    let (gone_invite, gone_ok) = gone.call("4930111113", SALES, "gone").await;
+    gone.bye(&gone_invite, &gone_ok).await;
+    until("the end of that call", || node.telemetry.gauge(metrics::CONTACTS_LIVE, &[]).value() == 2).await;
+
+    fence_lane(&world).await;
+    let call = trunkline_model::samples::Call {
+        contact_id: queued.fact.contact_id().clone(),
+        ..trunkline_model::samples::call("known")
+    };
+    let meta = Meta { sequence: queued.meta.sequence + 1, ..queued.meta };
+    let facts = vec![Recorded { meta, fact: call.ended(ContactEndCause::MediaLost) }];
+    let (mut other, _) = FactWriter::open(&world.log, Cell(0), "media/nod_other", Epoch(1)).await.unwrap();
+    other.append(&Outcome { epoch: Epoch(1), consumed: Vec::new(), facts }).unwrap().await.unwrap();
+    known.accept(Method::Bye).await;
+
+    if spool_sent {
+        world.outage.end();
+        until("that the spool is gone", || reels(&world) == 0).await;
+    }
+    world.agent_state.renews.store(false, Ordering::Release);
+    until("the loss of the lease", || !node.health.ready()).await;
+    world.agent_state.renews.store(true, Ordering::Release);
+    let prepares = || node.health.reasons().iter().any(|(_, it)| it.starts_with("prepares its lane"));
+    until("the next lease", || spool_sent || prepares()).await;
+    world.outage.give_up();
+    world.outage.end();
+    let queues = |it: &&str| *it == "ContactQueueRequested";
+    let waiting = |facts: &[Recorded<ContactFact>]| {
+        let arrival = |it: &&Recorded<ContactFact>| matches!(&it.fact, ContactFact::ContactArrived { sip_call_id, .. } if sip_call_id == "waits");
+        facts.iter().any(|it| arrival(&it)) && story(facts, "waits").iter().any(queues)
+    };
+    world.facts_until("the waiting caller", waiting).await;
+    waits.bye(&invite, &ok).await;
+    let facts = world.ended(3).await;
+    assert_eq!(story(&facts, "waits"), ABANDONED);
+    assert_eq!(story(&facts, "gone").last(), Some(&"ContactEnded"));
+    assert_eq!(story(&facts, "known").len(), 6);
+    node.stop().await;
+}
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn a_node_that_outlives_its_take_over_records_the_calls_of_its_spool_again_and_ends_the_others() {
+    outlive_a_take_over(false).await;
+}
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn a_node_that_outlives_its_take_over_records_again_what_it_appended_behind_the_fence() {
+    outlive_a_take_over(true).await;
+}
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn a_node_that_starts_after_its_take_over_records_the_calls_of_its_spool_once() {
+    let world = World::new().await;
+    let node = world.start(config(&world)).await;
+    world.outage.begin();
+    Ua::new(node.sip).await.call("4930111111", SALES, "spooled").await;
+    node.stop().await;
+    world.outage.give_up();
+    world.outage.end();
+    fence_lane(&world).await;
+    world.start(config(&world)).await.stop().await;
+    let node = world.start(config(&world)).await;
+    let mut last = Ua::new(node.sip).await;
+    let (invite, ok) = last.call("4930111112", SALES, "last").await;
+    last.bye(&invite, &ok).await;
+    let facts = world.ended(2).await;
+    assert_eq!(story(&facts, "spooled").last(), Some(&"ContactEnded"));
+    assert_eq!(story(&facts, "last").last(), Some(&"ContactEnded"));
 }

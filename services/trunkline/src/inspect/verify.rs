@@ -9,6 +9,7 @@ use trunkline_invariants::{INVARIANTS, RecoveryBoundary, verify};
 use trunkline_model::vocabulary::{Cell, LogName};
 use trunkline_runtime_log::history::{Recovery, recoveries};
 
+use super::repair;
 use crate::databases::{compare, integrity};
 use crate::{Failure, history, table};
 
@@ -23,6 +24,9 @@ pub(crate) struct VerifyArgs {
     /// Acknowledge the violations that the logs have now, so that they fail no later check. The journal keeps them.
     #[arg(long)]
     acknowledge: bool,
+    /// Repair the contacts that lack their arrival, so that lists and reports have them, and then check.
+    #[arg(long)]
+    repair: bool,
     #[command(flatten)]
     source: history::Source,
 }
@@ -30,13 +34,17 @@ pub(crate) struct VerifyArgs {
 pub(crate) async fn run(args: VerifyArgs) -> Result<(), Failure> {
     let log = args.source.open().await?;
     trunkline_backup::check_recovered(&args.source.log_settings()?, &args.source.data).await?;
+    let recoveries = recoveries(&log).await.map_err(|error| Failure::world(error.to_string()))?;
+    let cuts: Vec<RecoveryBoundary> = recoveries.iter().map(|it| cut(it, log.cell_count())).collect();
+    if args.repair {
+        let count = Box::pin(repair::run(&log, &scratch_folder(&args.source.data), cuts.clone())).await?;
+        eprintln!("repaired: {count} contact(s)");
+    }
     let stores = compare::read(&args.source, &log).await;
     let stream = LogStream::open(&log, &scratch_folder(&args.source.data)).await?;
     let mut rows = Vec::new();
     let mut checks = Vec::new();
     let mut violations = Vec::new();
-    let recoveries = recoveries(&log).await.map_err(|error| Failure::world(error.to_string()))?;
-    let cuts: Vec<RecoveryBoundary> = recoveries.iter().map(|it| cut(it, log.cell_count())).collect();
     let findings = stream.read(move |logs, scratch| verify(logs, INVARIANTS, &cuts, scratch)).await?;
     let losses: Vec<_> = recoveries.iter().map(|it| &it.history_id).zip(&findings.explained).collect();
     let mut explained = Vec::new();
@@ -91,6 +99,9 @@ pub(crate) async fn run(args: VerifyArgs) -> Result<(), Failure> {
         if !acknowledged.is_empty() {
             println!("acknowledged: {} violation(s), which --json lists", acknowledged.len());
         }
+    }
+    if !violations.is_empty() && !repair::repairable(&findings).is_empty() {
+        eprintln!("trunkline: some contacts lack their arrival; `trunkline verify --repair` adds it");
     }
     match violations.len() {
         0 if args.require_stores && stores.uncompared_count > 0 => {

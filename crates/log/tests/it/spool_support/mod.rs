@@ -349,7 +349,7 @@ pub async fn begin(
 ) -> Result<Arc<SpooledWriter<Note>>, SpoolError> {
     within(async {
         let log = shared(log);
-        spool.drain(&log, LOG, CELL, LANE).await?;
+        spool.drain(&log, LOG, CELL, LANE, None).await?;
         let (writer, fence) = SpooledWriter::<Note>::open(&log, spool, CELL, LANE, Epoch(epoch)).await?;
         let mut reader = FactReader::open(&log, CELL, ReadFrom::Start).await?;
         writer.catch_up(&mut reader, fence, |_| ()).await?;

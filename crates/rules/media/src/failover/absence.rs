@@ -1,6 +1,6 @@
 //! When the contacts of a media node without a lease go to another node.
 //!
-//! A take-over fences the node's lane, which voids the facts in the node's spool. So a node that may return has time to.
+//! A take-over ends or moves calls that the node may still have. So a node that may return has time to.
 
 use trunkline_model::vocabulary::Millis;
 

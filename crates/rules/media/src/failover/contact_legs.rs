@@ -45,6 +45,10 @@ impl ContactLegs {
         self.answered.values().map(|(dialog, at)| dialog.for_next_node(*at, now)).collect()
     }
 
+    pub fn answered_legs(&self) -> impl Iterator<Item = &LegId> {
+        self.answered.keys()
+    }
+
     pub fn agent_leg(&self, offer_id: &OfferId) -> Option<&LegId> {
         self.agents.get(offer_id)
     }

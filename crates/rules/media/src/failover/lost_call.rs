@@ -100,6 +100,11 @@ impl LiveContact {
         }
     }
 
+    /// The legs that the contact's node answers for after a take-over: those whose dialogs are in the log. A callback is called anew.
+    pub fn inherited_legs(&self) -> Vec<LegId> {
+        self.lines.answered_legs().filter(|_| self.kept.is_none()).cloned().collect()
+    }
+
     /// The dialogs to hang up on for a contact that [stays](FailoverAction::Stays): that of a caller who was leaving a voicemail.
     pub fn stranded_dialogs(&self, now: Timestamp) -> Vec<SipDialog> {
         if self.lines.leaves_message { self.lines.dialogs(now) } else { Vec::new() }
@@ -166,6 +171,10 @@ impl LiveContact {
 impl LiveContacts {
     pub fn has(&self, contact_id: &ContactId) -> bool {
         self.0.contains_key(contact_id)
+    }
+
+    pub fn get(&self, contact_id: &ContactId) -> Option<&LiveContact> {
+        self.0.get(contact_id)
     }
 
     pub fn ids(&self) -> impl Iterator<Item = &ContactId> {

@@ -7,3 +7,4 @@ pub(crate) mod live_contacts;
 pub(crate) mod lost_call;
 pub(crate) mod media_pool;
 pub(crate) mod neighbours;
+pub(crate) mod void_facts;

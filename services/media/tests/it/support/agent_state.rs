@@ -19,7 +19,8 @@ use trunkline_runtime_log::facts::FactWriter;
 
 pub struct FakeAgentState {
     writer: Mutex<(FactWriter<AgentFact>, u64)>,
-    epoch: AtomicU64,
+    /// That of the next lease.
+    pub epoch: AtomicU64,
     pub leases: Mutex<Vec<LeaseView>>,
     /// The holder of each lease. A lease lapses only when a test says so.
     pub holders: Mutex<BTreeMap<String, String>>,
