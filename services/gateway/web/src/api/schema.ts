@@ -8246,6 +8246,11 @@ export interface components {
             /** @description The leases, by resource. */
             leases: components["schemas"]["trunkline.agent_state.v1.LeaseView"][];
             /**
+             * Format: int64
+             * @description The cluster's time, as Unix time. 0 from a voter whose clock is ahead of the other voters'.
+             */
+            nowMs: string;
+            /**
              * Format: uint64
              * @description The Raft index of this state.
              */

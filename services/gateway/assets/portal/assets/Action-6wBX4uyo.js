@@ -1,1 +1,0 @@
-export{t as Action}from"./Action-CNoMBW1v.js";

@@ -1,0 +1,1 @@
+export{t as Action}from"./Action-CeTlOnjv.js";

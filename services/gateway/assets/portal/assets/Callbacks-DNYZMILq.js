@@ -1,1 +1,0 @@
-export{t as Callbacks,n as NextCallbacks}from"./Callbacks-CLP-kmPA.js";

@@ -1,0 +1,1 @@
+export{t as Callbacks,n as NextCallbacks}from"./Callbacks-D0fIKd9_.js";

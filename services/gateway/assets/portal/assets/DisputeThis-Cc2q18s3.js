@@ -1,0 +1,1 @@
+export{t as DisputeThis}from"./DisputeThis-BNdS5YE7.js";

@@ -1,1 +1,0 @@
-export{t as DisputeThis}from"./DisputeThis-DzH7lzDR.js";

@@ -1,0 +1,3 @@
+import{n}from"./rolldown-runtime-Dl_DZoUm.js";import{it as t,nt as e}from"./packages-CzhcXf9U.js";import{o}from"./json-DXGeVNp_.js";import"./context-jETFy8Cr.js";import{N as i,h as a}from"./fields-tVm5enKw.js";var r=n(t(),1),s=e();function c({required:n,...t}){let e=i(t.k),[c,l]=r.useState(null),u=c??o(e.value).join(`
+`),d=t=>{l(t);let o=t.match(/\S(.*\S)?/g)??[];e.set(o.length>0||n?[...o]:void 0)};return s.jsx(a,{...t,bound:e,children:n=>s.jsx(`textarea`,{...n,rows:Math.min(Math.max(u.split(`
+`).length,2),12),value:u,onChange:({target:n})=>d(n.value),onBlur:()=>l(null)})})}export{c as t};

@@ -1,1 +1,0 @@
-import"./context-Dl-cMG1H.js";import{o}from"./json-DXGeVNp_.js";import{O as t,S as n,et as r,tt as i}from"./fields-CFubhab_.js";import{nt as a}from"./packages-CzhcXf9U.js";var e=a();function s(){return e.jsx(n,{k:`origins`,wide:!0,placeholder:`https://shop.example`,show:t=>o(t).map(i).join(`, `),read:o=>t(o).map(r)})}export{s as t};

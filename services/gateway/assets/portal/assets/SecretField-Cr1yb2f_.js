@@ -1,1 +1,0 @@
-export{t as SecretField}from"./SecretField-ntNNMnL2.js";

@@ -1,1 +1,0 @@
-export{n as TextEditor,i as TextPlayer}from"./TextPrompt-B03570lX.js";

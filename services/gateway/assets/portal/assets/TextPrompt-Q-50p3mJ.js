@@ -1,0 +1,1 @@
+export{n as TextEditor,i as TextPlayer}from"./TextPrompt-4WVWtJwe.js";

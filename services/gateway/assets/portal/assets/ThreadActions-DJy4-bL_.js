@@ -1,1 +1,0 @@
-export{t as CompleteAsSpam,n as SplitMail}from"./threadActions-Dz3YaUt-.js";

@@ -1,0 +1,1 @@
+export{t as CompleteAsSpam,n as SplitMail}from"./threadActions-DasGCmwM.js";

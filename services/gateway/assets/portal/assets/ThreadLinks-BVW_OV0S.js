@@ -1,1 +1,0 @@
-export{a as MergedThreads}from"./threadActions-Dz3YaUt-.js";

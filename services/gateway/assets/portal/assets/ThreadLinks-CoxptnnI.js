@@ -1,0 +1,1 @@
+export{a as MergedThreads}from"./threadActions-DasGCmwM.js";

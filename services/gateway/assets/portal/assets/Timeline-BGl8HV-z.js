@@ -1,1 +1,0 @@
-export{t as CallerHistory,n as Timeline}from"./Timeline-DYodznUL.js";

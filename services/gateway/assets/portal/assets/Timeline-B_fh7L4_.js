@@ -1,0 +1,1 @@
+export{t as CallerHistory,n as Timeline}from"./Timeline-zlj1_gFx.js";

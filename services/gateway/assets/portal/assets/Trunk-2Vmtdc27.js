@@ -1,0 +1,1 @@
+import{o,s}from"./context-jETFy8Cr.js";import{a,r}from"./json-DXGeVNp_.js";import{b as i}from"./fields-tVm5enKw.js";import{nt as n}from"./packages-CzhcXf9U.js";var e=n();function t({none:n}){let t=r(o().items(`operator`)[0]?.value.trunks);return e.jsx(i,{k:`trunk`,options:[[``,n],...t.map(o=>[a(o.id),s(o)])]})}export{t};

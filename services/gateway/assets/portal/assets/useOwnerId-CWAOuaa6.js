@@ -1,0 +1,1 @@
+import{N as e}from"./packages-CzhcXf9U.js";import{r}from"./json-DXGeVNp_.js";import{r as n}from"./secrets-zn1mEOo5.js";import{_ as t}from"./context-jETFy8Cr.js";function i(i,a,o){let s=e(n).data??[],c=a.flatMap(({value:e,saved:n})=>[e[o],n?.[o]].flatMap(r));return t(i,e=>c.some(r=>r.id===e)||s.some(r=>r.name.startsWith(`${e}.`)))}export{i as t};
