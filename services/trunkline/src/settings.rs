@@ -224,23 +224,8 @@ impl EndpointsSection {
     fn check_for(&self, services: &[Service]) -> Result<(), String> {
         let here = |service| services.contains(&service);
         let gateway = here(Service::Gateway);
-        let writers = [
-            Service::Media,
-            Service::Channels,
-            Service::Routing,
-            Service::Billing,
-            Service::Directory,
-            Service::Dialler,
-            Service::Quality,
-            Service::Workforce,
-        ];
         let needs = [
-            (
-                "agent_state",
-                Service::AgentState,
-                !self.agent_state.is_empty(),
-                gateway || writers.map(here).contains(&true),
-            ),
+            ("agent_state", Service::AgentState, !self.agent_state.is_empty(), !services.is_empty()),
             ("billing", Service::Billing, !self.billing.is_empty(), gateway),
             ("directory", Service::Directory, !self.directory.is_empty(), gateway),
             ("reporting", Service::Reporting, !self.reporting.is_empty(), gateway),

@@ -153,7 +153,10 @@ impl Running {
     /// Starts it and waits until it has caught up.
     pub async fn start(log: &SharedLog, data_dir: &Path, checkpoint_every_ms: u64) -> Self {
         let config = ReportingConfig { checkpoint_every_ms, ..ReportingConfig::default() };
-        Self::with(log, data_dir, config, Clock::system()).await
+        // These tests have no agent-state to grant the lease that retention needs.
+        let clock = Clock::system();
+        clock.confirm(clock.now(), Millis::DAY);
+        Self::with(log, data_dir, config, clock).await
     }
 
     /// The same with other settings, by another clock.
